@@ -11,6 +11,8 @@ package struct Chaos: Sendable {
   package let kinds: [FaultKind]?
   /// Whether the operations of each run must also be linearizable.
   package let demandsOrder: Bool
+  /// Why the system itself expects a violation with these settings; nil if it expects none.
+  package let unmetAssumption: String?
   /// How long the system needs with these settings to recover after the last fault.
   private let settling: Duration
 
@@ -24,6 +26,7 @@ package struct Chaos: Sendable {
     let roster = entry.schema.roster(with: settings)
     var world = entry.make(Setup(seed: 0, roster: roster))
     for setting in settings { world.replay(setting, by: .script) }
+    unmetAssumption = world.unmetAssumption
     let least = PlanPhases.least(settling: world.recovery, grace: roster.grace)
     // In a run that was asked to be shorter, progress is not judged.
     settling = end.map { $0 - .zero < least } == true ? entry.schema.guarantees.settling : world.recovery

@@ -192,8 +192,8 @@ extension World {
           of: "every operation is answered once all is whole",
           .unanswered(first, others: unanswered.count - 1, healed: healed)))
     }
-    for kind in schema.requests.map(\.kind) {
-      let same = asked.filter { $0.kind == kind }
+    for request in schema.requests where !request.mayBeRefused {
+      let same = asked.filter { $0.kind == request.kind }
       guard let last = same.last, same.allSatisfy({ $0.status == .refused }) else { continue }
       violations.append(
         violation(

@@ -65,6 +65,9 @@ struct ChaosVerb: ParsableCommand {
     if schema.guarantees.sentences.isEmpty, !linearizable {
       warn("netsplit: \(system) promises nothing: nothing can break")
     }
+    if let reason = chaos.unmetAssumption {
+      warn("netsplit: these dials cannot work under faults: \(reason)")
+    }
     try run(chaos, on: range, shard)
   }
 

@@ -20,6 +20,13 @@ import Testing
     #expect(again.code == 1 && again.output.contains(sentence), "\(again.output)")
   }
 
+  @Test func `dials that cannot work are named, and what they break is still shown`() throws {
+    let result = try Program().run(
+      "chaos", "durability", "--set", "copies=1", "--seeds", "0", "--shrink", "none")
+    #expect(result.errors.hasPrefix("netsplit: these dials cannot work under faults: a photo has only"))
+    #expect(result.code == 1 && result.output.contains("no photo is lost"))
+  }
+
   /// What is printed between `shrunk to` and the command for the screen.
   private func block(_ lines: [String]) throws -> [String] {
     let start = try #require(lines.firstIndex { $0.hasPrefix("shrunk to ") }, "\(lines)")

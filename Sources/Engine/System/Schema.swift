@@ -42,7 +42,10 @@ public struct TableSchema: Hashable, Sendable {
 /// The syntax of a request for the command `op`, such as `write KEY VALUE`.
 public struct Usage: Hashable, Sendable {
   public let kind: String, arguments: [String], sentence: String
-  public init(_ kind: String, _ arguments: [String] = [], _ sentence: String) {
+  /// Whether a healthy system may refuse every such request, as a bank refuses to pay from an empty account.
+  public let mayBeRefused: Bool
+  public init(_ kind: String, _ arguments: [String] = [], _ sentence: String, mayBeRefused: Bool = false) {
+    self.mayBeRefused = mayBeRefused
     (self.kind, self.arguments, self.sentence) = (kind, arguments, sentence)
   }
   public var text: String { ([kind] + arguments).joined(separator: " ") }

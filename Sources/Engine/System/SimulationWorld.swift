@@ -14,6 +14,7 @@ extension Simulation: World {
     return .runTooLarge(since: stop, usual: usual.map { "\($0.name) \($0.value)" })
   }
   public var recovery: Duration { system.recovery }
+  public var unmetAssumption: String? { system.unmetAssumption }
   public var restarted: any World { Simulation(system, setup: setup) }
 
   public mutating func step() -> Bool {

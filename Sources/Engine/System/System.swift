@@ -36,6 +36,8 @@ public protocol System: Sendable {
   static var settling: Duration { get }
   /// The same with the present parameters: longer where one of them says how long something takes.
   var recovery: Duration { get }
+  /// Why the guarantees cannot hold under faults with the present numbers and times; nil if they can.
+  var unmetAssumption: String? { get }
   /// The kinds of fault under which the guarantees hold, in the order of `FaultKind`.
   static var survives: [FaultKind] { get }
   /// The clients' writes that the system would serve from now on. The disks of crashed nodes count as well.
@@ -94,6 +96,7 @@ extension System {
   public static var progressProperties: [ProgressProperty<Process>] { [] }
   public static var settling: Duration { .seconds(10) }
   public var recovery: Duration { Self.settling }
+  public var unmetAssumption: String? { nil }
   public static var survives: [FaultKind] { FaultKind.usual }
   public static var latency: Duration { .milliseconds(10) }
   public var service: Duration { .zero }

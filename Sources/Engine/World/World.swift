@@ -18,6 +18,8 @@ public protocol World: Sendable {
   var stateBytes: Int { get }
   /// How long the system needs with its present parameters to recover completely after the last fault.
   var recovery: Duration { get }
+  /// Why the guarantees cannot hold under faults with the present numbers and times; nil if they can.
+  var unmetAssumption: String? { get }
   /// The same system from its start, with the present values of its parameters and without any command.
   var restarted: any World { get }
   /// All nodes and then all clients, in the order of their ids.
@@ -111,6 +113,7 @@ extension World {
   public var stopReason: CommandError? { nil }
   public var stateBytes: Int { 0 }
   public var recovery: Duration { schema.guarantees.settling }
+  public var unmetAssumption: String? { nil }
   public var restarted: any World { self }
   /// The latest epoch that any node has known; nil if there is none.
   public var epoch: Int? { epochCount == 0 ? nil : epochChange(epochCount - 1).epoch }

@@ -77,6 +77,9 @@ package struct QuorumKV: System {
   ]
   /// A clock that is behind gives a later write the smaller stamp.
   package static let survives = FaultKind.usual.filter { $0 != .clock }
+  package var unmetAssumption: String? {
+    r + w > n ? nil : "R + W is not above N, so a read can miss all replicas that have a write"
+  }
 
   package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<StampedDisk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }

@@ -109,6 +109,13 @@ package struct QueueServer: System {
       parties.allSatisfy { party in party.clients.map(\.isWellServed) ?? true }
     }
   ]
+  package var unmetAssumption: String? {
+    if population == 0, rate > capacity { return "more callers come than the server can serve" }
+    let isProtected = budget || dropLate || order == .lifo
+    guard !isProtected, Duration.seconds(queueCap) >= timeout * capacity else { return nil }
+    return "a full queue of \(queueCap) takes longer than a caller waits"
+  }
+
   package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Participant.Disk>) -> Participant {
     var disk = Participant.Disk()
     if case .restart(let kept) = power { disk = kept }

@@ -101,6 +101,7 @@ extension QueueServer {
 
     private(set) var callers = 0, answered = 0, givenUp = 0, open = 0
     private(set) var retries = 0, late = 0
+    private var arrived = SlidingWindowCounter()
     private(set) var inTime = SlidingWindowCounter(), clock: Int64 = 0
     private(set) var offered = EachSecond(), goodput = EachSecond(), wasted = EachSecond()
 
@@ -109,8 +110,8 @@ extension QueueServer {
     var answers: Int { inTime.count(at: clock) }
     /// The number of callers whose outcome is known, or who are still trying.
     var accountedFor: Int { answered + givenUp + open + pauses.count }
-    /// Whether more than half of the arriving callers were answered in time in the last second.
-    var isWellServed: Bool { answers * 2 > settings.rate }
+    /// Whether more than half as many callers were answered in time in the last second as have arrived.
+    var isWellServed: Bool { answers * 2 > arrived.count(at: clock) }
 
     mutating func keepMeasures(of last: Callers) {
       (offered, goodput, wasted, late) = (last.offered, last.goodput, last.wasted, last.late)
@@ -131,6 +132,7 @@ extension QueueServer {
       switch timer {
       case .arrive:
         callers += 1
+        arrived.note(clock)
         bucket.deposit()
         send(1, &disk, &io)
         awaitNext(&io)

@@ -117,6 +117,11 @@ package struct Durability: System {
   package var recovery: Duration { Self.settling + .microseconds(repairTime) }
   /// In microseconds of a run.
   fileprivate var repairTime: Int64 { repair.inMicroseconds / Self.month }
+  /// A thousand runs keep about a million photos for a year.
+  package var unmetAssumption: String? {
+    let nines = Odds(of: self, buildings: buildings).nines
+    return nines < 7 ? "a photo has only \(nines) nines, so some runs lose one" : nil
+  }
 
   package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Store>) -> Site {
     Site(id: id, nodes: nodes, self, power)

@@ -105,6 +105,9 @@ package struct ServiceRegistry: System {
     let discovery: Duration = lease + refresh * 2 + .seconds(5)
     return version == 1 ? discovery : discovery + turn * 3
   }
+  package var unmetAssumption: String? {
+    retries > 0 ? nil : "without a retry, each visitor who is sent to a dead instance gets an error"
+  }
 
   package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
     var party = Party(settings: self), installed = 1, isFirst = false

@@ -92,6 +92,9 @@ package struct SharedPool: System {
     default: return 0
     }
   }
+  /// A request that was lost counts as slow only when its tenant gives up.
+  package var recovery: Duration { max(Self.settling, patience + .seconds(15)) }
+
   package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
     var sent = 0
     if case .restart(let kept) = power { sent = kept }

@@ -127,6 +127,9 @@ package struct WebTiers: System {
     case .databases: return Array(servers.suffix(2).prefix(isBalanced ? 0 : databases))
     }
   }
+  /// A request that was lost counts as slow only when its user gives up.
+  package var recovery: Duration { max(Self.settling, patience + .seconds(20)) }
+
   package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Computer {
     var passed = 0
     if case .restart(let kept) = power { passed = kept }

@@ -65,6 +65,11 @@ package struct CristianNTP: System {
     }
   ]
   package static let settling = Duration.seconds(35)
+  package var recovery: Duration {
+    let twoQuestions: Duration = poll * 2 + turnaround
+    return max(Self.settling, twoQuestions + .seconds(3))
+  }
+
   package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
     Peer(server: id == nodes.first ? nil : nodes.first, settings: self)
   }

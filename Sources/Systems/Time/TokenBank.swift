@@ -93,7 +93,7 @@ package struct TokenBank: System {
     package static var usages: [Usage] {
       [
         Usage("audit", [], "counts the coins of all branches; answered with their number"),
-        Usage("pay", ["BRANCH", "COINS"], "sends so many coins to that branch"),
+        Usage("pay", ["BRANCH", "COINS"], "sends so many coins to that branch", mayBeRefused: true),
       ]
     }
     package init?(words: [Word]) {

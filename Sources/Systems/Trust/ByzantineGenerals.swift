@@ -68,6 +68,10 @@ package struct ByzantineGenerals: System {
   ]
   package static let survives = [FaultKind.duplicate]
   package static let settling = Duration.seconds(2)
+  package var unmetAssumption: String? {
+    generals > 3 || isSigned || traitor == .nobody
+      ? nil : "without signatures, one traitor needs four generals"
+  }
 
   package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> General {
     General(id, nodes, self)

@@ -1,0 +1,63 @@
+import Engine
+import Sessions
+import Systems
+import Testing
+
+/// What chaos demands of a system whose numbers and times are not the usual ones.
+@Suite struct DialsUnderChaosTests {
+  /// - Parameter words: a system and its dials, such as `raft spread=0s`.
+  private func chaos(_ words: String) throws -> Chaos {
+    let words = words.split(separator: " ").map(String.init)
+    let entry = try Catalog.netsplit.entry(named: words[0])
+    let text = CommandText(roster: entry.schema.roster(), schema: entry.schema)
+    let settings = try words.dropFirst().map { try text.parse("set " + $0.replacing("=", with: " ")) }
+    return Chaos(entry, settings: settings)
+  }
+
+  @Test(arguments: [
+    ("two-generals dawn=5m", UInt64(0)),
+    ("web-tiers web=3 databases=0 balancers=1 queue_cap=436 patience=33568333us", 126),
+    ("shared-pool weight=1 patience=45687862us", 621),
+    ("cristian-ntp poll=52044929us slew=685", 392),
+    ("queue-server max_retries=4 queue_cap=64 population=2", 416),
+    ("token-bank senders=1", 368),
+  ])
+  func `a system is not accused of doing what its dials say`(_ words: String, _ seed: UInt64) throws {
+    let chaos = try chaos(words)
+    let command = "netsplit chaos \(words.replacing(" ", with: " --set ")) --seeds \(seed)"
+    #expect(try chaos.failure(of: seed)?.violation == nil, "reproduce: \(command)")
+    #expect(chaos.unmetAssumption == nil)
+  }
+
+  @Test(arguments: [
+    ("durability needed=3", UInt64(12), "nines"),
+    ("queue-server queue_cap=128 timeout=927432us", 687, "takes longer than a caller waits"),
+    ("queue-server rate=300", 0, "more callers come"),
+    ("quorum-kv r=1 w=1", 0, "R + W"),
+    ("generals generals=3", 0, "four generals"),
+    ("service-registry retries=0", 0, "without a retry"),
+  ])
+  func `dials that are said not to work do break a promise`(_ words: String, _ seed: UInt64, _ reason: String)
+    throws
+  {
+    let chaos = try chaos(words)
+    #expect(chaos.unmetAssumption?.contains(reason) == true)
+    let breaks = try (seed..<seed + 40).contains { seed in
+      !RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, demandsProgress: true).violations
+        .isEmpty
+    }
+    #expect(breaks)
+  }
+
+  @Test func `the usual dials of every system can work`() {
+    for entry in Catalog.netsplit.all { #expect(Chaos(entry).unmetAssumption == nil, "\(entry.name)") }
+  }
+
+  @Test func `a timeout that is shorter than the heartbeat is said not to work`() throws {
+    let chaos = try chaos("heartbeat-fd heartbeat=2s timeout=200ms")
+    let obstacle = #expect(throws: ChaosObstacle.self) {
+      for seed in UInt64(0)..<10 { _ = try chaos.failure(of: seed) }
+    }
+    #expect(obstacle?.description.hasPrefix("heartbeat 2s and timeout 200ms cannot work together") == true)
+  }
+}
