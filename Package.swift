@@ -6,8 +6,9 @@ import PackageDescription
 let isStrict = Context.environment["NETSPLIT_STRICT"] != nil
 let strict: [SwiftSetting] =
   (isStrict ? [.treatAllWarnings(as: .error)] : [])
-  // An installed program needs no debug information, which takes a tenth of the build time.
-  + [.unsafeFlags(["-gnone"], .when(configuration: .release))]
+  // An installed program needs no debug information, which takes a tenth of the build time. The flag
+  // goes to the frontend, because SwiftPM puts its own `-g` behind our flags for the driver.
+  + [.unsafeFlags(["-Xfrontend", "-gnone"], .when(configuration: .release))]
 let strictC: [CSetting] =
   [.enableWarning("all"), .enableWarning("extra")] + (isStrict ? [.treatAllWarnings(as: .error)] : [])
 

@@ -11,7 +11,7 @@ package struct Violation: Hashable, Sendable {
   package let roster: Roster
 
   /// What broke it. `healed` is the instant from which on all nodes and links were whole.
-  package enum Cause: Hashable, Sendable {
+  package indirect enum Cause: Hashable, Sendable {
     /// The event of a node after which an invariant did not hold any more; nil where there was none.
     case event(TraceView?)
     /// Messages multiply: so many events have happened.

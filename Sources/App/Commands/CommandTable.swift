@@ -19,6 +19,7 @@ package struct TableRow: Sendable {
   package let worldVerb: String?
 
   /// - Parameter keys: their names, with blanks between them.
+  @inline(never)  // Inlined into the long lists below, it takes ten seconds to compile.
   init(
     _ action: Action, _ keys: String, _ title: String, _ label: String?, _ command: String,
     in panel: PanelID? = nil

@@ -99,7 +99,7 @@ package struct Play: Sendable {
   var wasAskedToForget = false
 
   /// What lies over the run and takes the keys.
-  package enum Overlay: Sendable {
+  package indirect enum Overlay: Sendable {
     case prompt(Prompt)
     case choice(Choice)
     case help(Help)

@@ -94,6 +94,7 @@ struct Core: Sendable {
   }
 
   /// Copies the memory that other copies of this value share, so that this one can be changed.
+  @inline(never)
   mutating func makeUnique() {
     queue.makeUnique()
     nodes.makeUnique()
@@ -123,6 +124,10 @@ struct HandlerCall: Sendable {
     case serve
     /// `content` is the index of the damaged message in `Trace.messages`.
     case receiveCorrupt
+    /// For no node: the size of the run has to be measured.
+    case measure
+    /// For no node: all events that were asked for have happened.
+    case end
   }
   let event: Event
   /// The index of the node, and of the endpoint that sent the message; -1 if there is none.

@@ -24,7 +24,7 @@ struct Scheduled: Sendable {
 
   @inline(__always)
   static func before(_ a: Scheduled, _ b: Scheduled) -> Bool {
-    a.time != b.time ? a.time < b.time : a.order < b.order
+    _fastPath(a.time != b.time) ? a.time < b.time : a.order < b.order
   }
 }
 
@@ -80,8 +80,7 @@ struct EventQueue: Sendable {
   /// - Precondition: the event is not earlier than the last one that was taken.
   @inline(__always)
   mutating func push(_ item: Scheduled) {
-    let day = item.time >> Self.dayBits
-    if day &- today >= Int64(Self.dayCount) { pushFar(item) } else { insert(item, day: day) }
+    if _fastPath(isNear(item)) { insert(item, day: item.time >> Self.dayBits) } else { pushFar(item) }
   }
 
   /// Removes the first event because its time has come, and moves the calendar on to its day.
@@ -91,7 +90,7 @@ struct EventQueue: Sendable {
   mutating func take(_ item: Scheduled) {
     today = item.time >> Self.dayBits
     if front != Self.none { removeFront(of: today) } else { _ = takeFar() }
-    if !far.isEmpty { bringNear() }
+    if let next = far.first, isNear(next) { bringNear() }
   }
   mutating func pop() -> Scheduled? {
     guard let item = first else { return nil }
@@ -181,8 +180,13 @@ struct EventQueue: Sendable {
 
   // MARK: The heap
 
+  private func isNear(_ item: Scheduled) -> Bool {
+    (item.time >> Self.dayBits) &- today < Int64(Self.dayCount)
+  }
+
+  @inline(never)
   private mutating func bringNear() {
-    while let item = far.first, (item.time >> Self.dayBits) &- today < Int64(Self.dayCount) {
+    while let item = far.first, isNear(item) {
       _ = takeFar()
       insert(item, day: item.time >> Self.dayBits)
     }

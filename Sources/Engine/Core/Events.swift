@@ -1,4 +1,6 @@
 /// The event loop. It executes the events in their total order: by time, then by the order of scheduling.
+///
+/// `@inline(never)` keeps rare work out of the frequent path, and the core out of the code of each system.
 extension Core {
   /// Nothing happens any more in a run that has grown too large.
   var nextEventTime: Instant? {
@@ -7,17 +9,20 @@ extension Core {
 
   /// Executes events until a node has something to handle.
   ///
-  /// - Returns: the first thing that the node has to handle; `nextHandlerCall` returns the rest. `none` if
-  ///   all events up to and including `end` are over, or if `mostEvents` events have happened since the start
-  ///   of the run.
-  @inline(__always)
-  mutating func nextEvent(until end: Int64, mostEvents: Int) -> HandlerCall {
+  /// - Returns: the next thing that a node has to handle. `end` if all events up to and including `end` are
+  ///   over, or if `mostEvents` events have happened since the start of the run.
+  @inline(never)
+  mutating func advance(until end: Int64, mostEvents: Int) -> HandlerCall {
+    if _slowPath(!pendingWork.isEmpty) { return nextHandlerCall() }
+    if memory.stop != nil { return HandlerCall(.end) }
     while let next = queue.first, next.time <= end {
       if isObsolete(next) {
         discard(next)
         continue
       }
-      if eventCount >= mostEvents { return .none }
+      if eventCount >= mostEvents { break }
+      // The run is measured before the same events, however its time is cut into pieces.
+      if eventCount >= memory.nextCheck { return HandlerCall(.measure) }
       queue.take(next)
       if next.time != now.microseconds {
         now = Instant(microseconds: next.time)
@@ -26,14 +31,20 @@ extension Core {
       eventCount &+= 1
       eventsAtNow &+= 1
       actor = -1
-      let handlerCall = execute(next)
+      let handlerCall =
+        switch next.kind {
+        case .arrive: arrive(Int(next.index))
+        case .timer: timerDue(node: Int(next.index >> 16), timer: Int(next.index & 0xFFFF))
+        default: executeRarely(next)
+        }
       if handlerCall.event != .none { return handlerCall }
     }
-    return .none
+    return HandlerCall(.end)
   }
 
   /// Returns what a node has to handle next as a part of the current event; `none` if the event is over.
-  mutating func nextHandlerCall() -> HandlerCall {
+  @inline(never)
+  private mutating func nextHandlerCall() -> HandlerCall {
     while let task = pendingWork.popLast() {
       var handlerCall = HandlerCall(.none)
       switch task {
@@ -47,14 +58,6 @@ extension Core {
     return .none
   }
 
-  @inline(__always)
-  private mutating func execute(_ next: Scheduled) -> HandlerCall {
-    switch next.kind {
-    case .arrive: return arrive(Int(next.index))
-    case .timer: return timerDue(node: Int(next.index >> 16), timer: Int(next.index & 0xFFFF))
-    default: return executeRarely(next)
-    }
-  }
   @inline(never)
   private mutating func executeRarely(_ next: Scheduled) -> HandlerCall {
     switch next.kind {
@@ -95,6 +98,7 @@ extension Core {
   mutating func skipOvertaken() {
     while let next = queue.first, isObsolete(next) { discard(next) }
   }
+  @inline(never)
   private mutating func discard(_ next: Scheduled) {
     queue.discardFirst()
     if next.kind == .timer { requeue(node: Int(next.index >> 16), timer: Int(next.index & 0xFFFF), next) }
@@ -186,6 +190,7 @@ extension Core {
       && nodes[index].waiting.isEmpty
   }
 
+  @inline(never)
   mutating func queueUp(_ waiting: NodeSlot.Waiting, at index: Int) {
     if case .flight(let flight) = waiting { flights[flight].state = .waiting }
     nodes[index].waiting.append(waiting)
@@ -257,9 +262,7 @@ extension Core {
   }
 
   private mutating func timerDue(node index: Int, timer place: Int) -> HandlerCall {
-    nodes[index].timers[place].queuedOrder = 0
-    nodes[index].timers[place].state = .fired
-    return take(.timer(place, order: nodes[index].timers[place].order), by: index)
+    take(.timer(place, order: nodes[index].timers[place].fire()), by: index)
   }
 
   // MARK: Trace

@@ -30,12 +30,6 @@ struct MemoryUse: Sendable {
 }
 
 extension Core {
-  /// Whether the run has to be measured before its next event, if that comes up to `end`.
-  func isCheckDue(until end: Int64) -> Bool {
-    guard eventCount >= memory.nextCheck, memory.stop == nil, let next = queue.first else { return false }
-    return next.time <= end
-  }
-
   /// Measures the run.
   ///
   /// - Parameter contents: the estimated bytes of the messages between nodes.
@@ -68,11 +62,9 @@ extension ChunkedArray {
 /// Swift has no such function. This one looks at all stored properties, but only at some elements of a long
 /// list.
 func bytesOutside(of value: Any) -> Int {
-  switch value {
-  case is Int, is Bool, is NodeID, is Duration, is Instant: return 0
-  case let text as String: return text.utf8.count < 16 ? 0 : text.utf8.count + 32
-  default: break
-  }
+  func hasReferences<Content>(_: Content) -> Bool { !_isPOD(Content.self) }
+  guard _openExistential(value, do: hasReferences) else { return 0 }
+  if let text = value as? String { return text.utf8.count < 16 ? 0 : text.utf8.count + 32 }
   let mirror = Mirror(reflecting: value)
   switch mirror.displayStyle {
   case .collection:

@@ -27,6 +27,7 @@ extension Core {
     guard let link = network.plainLink(from: from, to: to) else {
       return sendOverFaultyLink(message, place, stamp, chance)
     }
+    if chance.isLost(ppm: link.lossPPM) { return loseAtOnce(place, lamport: stamp, .chance) }
     let index = launch(message, place, stamp, due: now.microseconds &+ link.delay(chance))
     stamps.stamp(flight: index, from: from)
     if !deferredFaults.isEmpty { applyDeferredFaults(to: index) }
@@ -42,13 +43,14 @@ extension Core {
   }
 
   /// Sends a message over a link that may stop, lose, duplicate or clog it.
+  @inline(never)
   private mutating func sendOverFaultyLink(
     _ message: SentMessage, _ place: UInt32, _ stamp: UInt32, _ chance: MessageRandomness
   ) {
     let (from, to) = (Int(message.from), Int(message.to))
     let link = network.link(from: from, to: to)
     if let loss = network.block(from: from, to: to, link, kind: message.kind)
-      ?? (link.rule.loses(chance) ? .chance : nil)
+      ?? (chance.isLost(ppm: link.rule.lossPPM) ? .chance : nil)
     {
       return loseAtOnce(place, lamport: stamp, loss)
     }
@@ -60,6 +62,7 @@ extension Core {
   }
 
   /// Records that a message was lost as it was sent.
+  @inline(never)
   private mutating func loseAtOnce(_ message: UInt32, lamport: UInt32, _ reason: LossReason) {
     record(.lost, detail: reason.rawValue, content: message, lamport: lamport)
     if !deferredFaults.isEmpty { forgetDeferredFaults(trace.messages[Int(message)]) }
@@ -154,6 +157,11 @@ extension Core {
   @inline(__always)
   mutating func arrive(_ index: Int) -> HandlerCall {
     let to = Int(flights[index].to)
+    if _fastPath(!isManual && !network.stopsAny && to < nodeCount && canHandle(to)) { return deliver(index) }
+    return arriveWithObstacles(index, at: to)
+  }
+  @inline(never)
+  private mutating func arriveWithObstacles(_ index: Int, at to: Int) -> HandlerCall {
     if isManual, !flights[index].isHandedOver {
       stayAtEnd(index)
     } else if network.stopsAny, let loss = block(index) {

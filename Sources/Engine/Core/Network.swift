@@ -20,18 +20,19 @@ struct Link: Sendable {
   var cutKindMask: UInt64 = 0
 }
 
-/// A link that delivers every message once, after a constant or uniform delay. Most links are like this, so
-/// messages take a shorter path through the code there.
+/// A link that loses a message by chance, or delivers it once after a constant or uniform delay. Most links
+/// are like this, so messages take a shorter path through the code there.
 struct PlainLink: Sendable {
   /// The shortest delay in microseconds, and the number of possible delays from it on. `count` is 0 if the
   /// link does anything else.
   let least: Int64, count: Int64
+  let lossPPM: Int
 
   init(_ link: Link) {
     let rule = link.rule
+    lossPPM = rule.lossPPM
     let doesMore =
-      link.isCut || link.isClogged || link.cutKindMask != 0 || rule.lossPPM > 0 || rule.duplicatePPM > 0
-      || rule.reorderPPM > 0
+      link.isCut || link.isClogged || link.cutKindMask != 0 || rule.duplicatePPM > 0 || rule.reorderPPM > 0
     switch rule.delay {
     case .constant(let delay) where !doesMore: (least, count) = (delay, 1)
     case .uniform(let low, let high) where !doesMore: (least, count) = (low, high - low + 1)
@@ -74,6 +75,12 @@ struct MessageRandomness {
   }
   @inline(__always)
   func stream(_ purpose: Purpose) -> SplitMix64 { SplitMix64(state: key ^ purpose.rawValue) }
+  @inline(__always)
+  func isLost(ppm: Int) -> Bool {
+    guard ppm > 0 else { return false }
+    var losses = stream(.loss)
+    return losses.chance(ppm: ppm)
+  }
   /// A generator for purposes that need many random numbers.
   func generator(_ purpose: Purpose) -> Random {
     var seeds = stream(purpose)
@@ -84,15 +91,15 @@ struct MessageRandomness {
 /// The random numbers for all messages of a run.
 struct MessageChances: Sendable {
   /// Random numbers for the names of endpoints and of kinds of message. The key of a message combines them.
-  private let endpointSalts: [UInt64], kindSalts: [UInt64]
+  private let endpointSalts: UniqueBuffer<UInt64>, kindSalts: UniqueBuffer<UInt64>
 
   init(setup: Setup, kinds: [String]) {
     func salt(_ stream: String) -> UInt64 {
       var mixer = SplitMix64(seed: setup.seed, stream: stream)
       return mixer.next()
     }
-    endpointSalts = setup.roster.names.map { salt("link \($0)") }
-    kindSalts = kinds.map { salt("kind \($0)") }
+    endpointSalts = UniqueBuffer(setup.roster.names.map { salt("link \($0)") })
+    kindSalts = UniqueBuffer(kinds.map { salt("kind \($0)") })
   }
 
   @inline(__always)
@@ -105,11 +112,6 @@ struct MessageChances: Sendable {
 }
 
 extension LinkRule {
-  func loses(_ chance: MessageRandomness) -> Bool {
-    guard lossPPM > 0 else { return false }
-    var losses = chance.stream(.loss)
-    return losses.chance(ppm: lossPPM)
-  }
   func doubles(_ chance: MessageRandomness) -> Bool {
     guard duplicatePPM > 0 else { return false }
     var duplicates = chance.stream(.duplication)
@@ -214,7 +216,7 @@ struct Network: Sendable {
     links.count == 1 ? links[0] : links[Int(places[from &* count &+ to])]
   }
 
-  /// The link as a plain one; nil if it may do more than delay a message.
+  /// The link as a plain one; nil if it may do more than delay or lose a message.
   @inline(__always)
   func plainLink(from: Int, to: Int) -> PlainLink? {
     if isParted { return nil }

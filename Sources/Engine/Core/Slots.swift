@@ -18,6 +18,12 @@ struct NodeSlot: Sendable {
     /// Whether another timer can use this slot: the timer is idle and has no entry in the queue.
     var isFree: Bool { state == .idle && queuedOrder == 0 }
 
+    /// Notes that the timer's queue entry has come up, and returns the timer's order.
+    mutating func fire() -> UInt64 {
+      (queuedOrder, state) = (0, .fired)
+      return order
+    }
+
     /// Sets the timer. Returns true if it needs a new queue entry, because it has none that comes up in time.
     mutating func arm(at now: Int64, due: Int64, order: UInt64) -> Bool {
       state = .running

@@ -94,14 +94,13 @@ extension Schema {
 }
 
 extension Core {
-  /// The rows of a table that every system has; nil for any other table.
+  /// The rows of a table that every system has, other than `nodes`; nil for any other table.
   ///
   /// - Parameters:
   ///   - world: the simulation that this core belongs to.
   ///   - held: returns the writes that the system would serve.
   func rows(of table: String, in world: some World, held: () -> SurvivingWrites) -> [[Value]]? {
     switch table {
-    case "nodes": world.nodes.prefix(nodeCount).map(row(of:))
     case "messages": world.flights.map(row(of:))
     case "links": linkRows
     case "ops": operationRows(held)
@@ -128,13 +127,16 @@ extension Core {
 
   private func name(_ id: NodeID) -> Value { .text(setup.roster.name(id)) }
 
-  private func row(of view: NodeView) -> [Value] {
+  /// The row of a node in the table `nodes`. Goals read it after every event, so it is made without a whole
+  /// `NodeView`.
+  func row(ofNode index: Int, _ inspection: Inspection) -> [Value] {
+    let condition = nodes[index].condition, clock = clocks[index]
     let kernel: [Value] = [
-      .text(view.name), .bool(view.condition != .down), .bool(view.condition == .frozen),
-      .bool(view.condition == .down), .time(view.clock - .zero), .time(view.clockError), .int(view.lamport),
-      .clock(view.vector),
+      name(NodeID(index)), .bool(condition != .down), .bool(condition == .frozen), .bool(condition == .down),
+      .time(clock.reading(at: now) - .zero), .time(clock.error(at: now)), .int(Int(stamps.lamport[index])),
+      .clock(stamps.vector(of: index)),
     ]
-    return kernel + schema.nodeFields.map { view.inspection?[$0.name] ?? .none }
+    return kernel + schema.nodeFields.map { inspection[$0.name]?.named(in: setup.roster) ?? .none }
   }
 
   private func row(of view: MessageView) -> [Value] {

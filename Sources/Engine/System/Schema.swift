@@ -78,7 +78,10 @@ public struct ParameterSchema: Hashable, Sendable {
 }
 
 /// Everything in a system that a text can name. Lessons are checked against it, so it is known without a run.
-public struct Schema: Hashable, Sendable {
+///
+/// It never changes. It is a class because nearly every value of the program holds one, and each copy of such
+/// a value would otherwise count some thirty references.
+public final class Schema: Sendable {
   public let description: SystemDescription
   /// The parameters with their default values. `World.parameters` has the values of a run.
   public let parameters: [ParameterSchema]

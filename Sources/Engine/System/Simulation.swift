@@ -56,31 +56,16 @@ public struct Simulation<S: System>: Sendable {
 
   private mutating func executeAll(until end: Instant, mostEvents: Int) -> Bool {
     makeUnique()
-    // Each call measures the run before the same events, however its time is cut into pieces.
-    while core.memory.stop == nil || !core.pendingWork.isEmpty {
-      let isUnderWay = !core.pendingWork.isEmpty
-      let handlerCall =
-        isUnderWay
-        ? core.nextHandlerCall()
-        : core.nextEvent(until: end.microseconds, mostEvents: min(mostEvents, core.memory.nextCheck))
-      if handlerCall.event != .none {
-        run(handlerCall)
-      } else if !isUnderWay {
-        guard core.eventCount < mostEvents, core.isCheckDue(until: end.microseconds) else { break }
-        checkMemory()
-      }
+    let hasInvariants = !invariants.isEmpty
+    while true {
+      let handlerCall = core.advance(until: end.microseconds, mostEvents: mostEvents)
+      if handlerCall.event == .end { break }
+      run(handlerCall)
       // Invariants are checked after whole events, not between two handlers of the same event.
-      if core.pendingWork.isEmpty, !invariants.isEmpty { checkInvariants() }
+      if hasInvariants, core.pendingWork.isEmpty { checkInvariants() }
     }
     core.skipOvertaken()
     return core.isOver(until: end)
-  }
-
-  /// Measures the run. It is rare, so it is not compiled for each system.
-  @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
-  private mutating func checkMemory() {
-    core.checkMemory(nodes: processes.indices.map { processes[$0] }, contents: messages.estimatedBytes)
   }
 
   private mutating func makeUnique() {
@@ -96,18 +81,17 @@ public struct Simulation<S: System>: Sendable {
   @inline(__always)
   private mutating func run(_ handlerCall: HandlerCall) {
     let node = handlerCall.node
-    switch handlerCall.event {
-    case .receive:
-      prepare(node)
+    guard handlerCall.event == .receive || handlerCall.event == .wake else {
+      return runRarely(handlerCall, by: node)
+    }
+    prepare(node)
+    if handlerCall.event == .receive {
       io.waitedMicroseconds = core.waited
       processes[node].node.receive(messages[handlerCall.content], from: NodeID(handlerCall.sender), &io)
-      finish(node)
-    case .wake:
-      prepare(node)
+    } else {
       processes[node].node.wake(timers[node][handlerCall.content], &io)
-      finish(node)
-    case .none, .boot, .start, .serve, .receiveCorrupt: runRarely(handlerCall, by: node)
     }
+    finish(node)
   }
 
   /// Handles the events that are rare. The attribute keeps it from being compiled for each system. Together
@@ -131,7 +115,10 @@ public struct Simulation<S: System>: Sendable {
       case .request(let words, let call): serve(words, call, by: node)
       case .reply(let reply, let call): return core.close(call, with: reply)
       }
-    case .none, .receive, .wake: return
+    case .measure:
+      return core.checkMemory(
+        nodes: processes.indices.map { processes[$0] }, contents: messages.estimatedBytes)
+    case .none, .end, .receive, .wake: return
     }
     finish(node)
   }
@@ -187,6 +174,10 @@ public struct Simulation<S: System>: Sendable {
   @inline(__always)
   private mutating func place(of timer: N.Timer, at node: Int) -> Int {
     for place in timers[node].indices where timers[node][place] == timer { return place }
+    return add(timer, at: node)
+  }
+  @inline(never)
+  private mutating func add(_ timer: N.Timer, at node: Int) -> Int {
     let place = core.addTimer(kind: timer.kind, of: node)
     if place < timers[node].count { timers[node][place] = timer } else { timers[node].append(timer) }
     return place
@@ -212,6 +203,7 @@ public struct Simulation<S: System>: Sendable {
     return running
   }
 
+  @inline(never)
   private mutating func checkInvariants() {
     let running = running
     for (index, invariant) in invariants.enumerated() where !core.broken[index] && !invariant.holds(running) {
@@ -350,10 +342,15 @@ extension Core {
   /// The time on a node's own clock, and the time that its crystal has counted.
   @inline(__always)
   func readClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
-    clocks.showTrueTime ? (now, now) : (clocks[node].reading(at: now), clocks[node].counted(at: now))
+    clocks.showTrueTime ? (now, now) : readWrongClock(of: node)
+  }
+  @inline(never)
+  private func readWrongClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
+    (clocks[node].reading(at: now), clocks[node].counted(at: now))
   }
 
   /// Adds a timer that the node has not set before, and returns its index.
+  @inline(never)
   mutating func addTimer(kind: Int, of node: Int) -> Int {
     let timer = NodeSlot.Timer(kind: kind)
     guard let free = nodes[node].timers.firstIndex(where: \.isFree) else {
@@ -364,6 +361,7 @@ extension Core {
     return free
   }
 
+  @inline(never)
   mutating func perform(_ effect: RareEffect, by node: Int) {
     switch effect {
     case .reply(let reply, let call): send(reply, to: call, from: node)

@@ -38,10 +38,12 @@ extension Simulation: World {
     guard id.index < core.nodeCount else { return [] }
     // Timers that only have names carry nothing that tells them apart.
     let describer = N.Timer.self is any CaseIterable.Type ? nil : Describer(roster: setup.roster)
-    return zip(core.nodes[id.index].timers, timers[id.index]).filter { $0.0.state == .running }.map {
+    let slots = core.nodes[id.index].timers
+    return slots.indices.filter { slots[$0].state == .running }.map { place in
       TimerView(
-        name: schema.timers[$0.kind], about: describer?.particular(of: $1) ?? "",
-        set: Instant(microseconds: $0.set), due: Instant(microseconds: $0.due))
+        name: schema.timers[slots[place].kind],
+        about: describer?.particular(of: timers[id.index][place]) ?? "",
+        set: Instant(microseconds: slots[place].set), due: Instant(microseconds: slots[place].due))
     }
   }
   public func clockChanges(of id: NodeID) -> [ClockChange] { core.trace.clocks.filter { $0.node == id } }
@@ -94,6 +96,9 @@ extension Simulation: World {
     S.parameters.map { $0.schema(of: system) } + (isManual ? [core.scheduling] : [])
   }
   public func rows(of table: String) -> [[Value]]? {
+    if table == "nodes" {
+      return (0..<core.nodeCount).map { core.row(ofNode: $0, processes[$0].node.inspection) }
+    }
     if let rows = core.rows(of: table, in: self, held: { system.survivingWrites(in: replicas) }) {
       return rows
     }

@@ -42,6 +42,7 @@ struct ChunkedArray<Element: Sendable>: Sendable {
     }
   }
 
+  @inline(never)
   private func early(_ index: Int) -> Element {
     let leaf = index >> Self.leafBits
     return groups[leaf / Self.groupSize][leaf % Self.groupSize][index & (Self.leafSize - 1)]
@@ -58,11 +59,12 @@ struct ChunkedArray<Element: Sendable>: Sendable {
   @inline(__always)
   mutating func push(_ element: Element) {
     tail.append(element)
-    if tail.count == Self.leafSize { closeLeaf() }
+    if _slowPath(tail.count == Self.leafSize) { closeLeaf() }
   }
 
   mutating func makeUnique() { tail.makeUnique() }
 
+  @inline(never)
   private mutating func closeLeaf() {
     leaves.append(tail)
     filed += Self.leafSize

@@ -7,7 +7,7 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
     let base: UnsafeMutablePointer<Element>
     let capacity: Int
     /// The number of elements. It is behind a pointer, so that Swift need not check for exclusive access when
-    /// it is read.
+    /// it is written.
     let count: UnsafeMutablePointer<Int>
     init(capacity: Int) {
       self.capacity = capacity
@@ -23,6 +23,8 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   }
   private var memory: Memory
   fileprivate var base: UnsafeMutablePointer<Element>
+  private(set) var count = 0
+  /// Where `memory` has the count as well.
   private var end: UnsafeMutablePointer<Int>
   private var capacity: Int
 
@@ -33,25 +35,23 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   init(repeating element: Element, count: Int) {
     self.init(capacity: count)
     base.initialize(repeating: element, count: count)
-    end.pointee = count
+    (self.count, end.pointee) = (count, count)
   }
   init(_ elements: some Collection<Element>) {
     self.init(capacity: elements.count)
     for element in elements { append(element) }
   }
 
-  @inline(__always) var count: Int { end.pointee }
-
   subscript(index: Int) -> Element {
     @inline(__always)
     unsafeAddress {
-      assert(UInt(bitPattern: index) < UInt(bitPattern: end.pointee), "no element there")
+      assert(UInt(bitPattern: index) < UInt(bitPattern: count), "no element there")
       return UnsafePointer(base + index)
     }
     @inline(__always)
     unsafeMutableAddress {
       assertUnique()
-      assert(UInt(bitPattern: index) < UInt(bitPattern: end.pointee), "no element there")
+      assert(UInt(bitPattern: index) < UInt(bitPattern: count), "no element there")
       return base + index
     }
   }
@@ -59,9 +59,11 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   @inline(__always)
   mutating func append(_ element: Element) {
     assertUnique()
-    if end.pointee == capacity { move(to: Memory(capacity: capacity * 2)) }
-    (base + end.pointee).initialize(to: element)
-    end.pointee &+= 1
+    let place = count
+    if _slowPath(place == capacity) { grow() }
+    (base + place).initialize(to: element)
+    count = place &+ 1
+    end.pointee = place &+ 1
   }
 
   /// Replaces `count` elements from `place` on with the elements of another list from `start` on.
@@ -78,13 +80,20 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
     if !isKnownUniquelyReferenced(&memory) { copy() }
   }
 
+  // Copying and growing are rare. Inlined, they would take registers from every append, and be compiled
+  // again for each system.
+  @inline(never)
+  @_semantics("optimize.sil.specialize.generic.never")
   private mutating func copy() {
     let fresh = Memory(capacity: capacity)
     fresh.base.initialize(from: base, count: count)
     fresh.count.pointee = count
     adopt(fresh)
   }
-  private mutating func move(to fresh: Memory) {
+  @inline(never)
+  @_semantics("optimize.sil.specialize.generic.never")
+  private mutating func grow() {
+    let fresh = Memory(capacity: capacity * 2)
     fresh.base.moveInitialize(from: base, count: count)
     fresh.count.pointee = count
     end.pointee = 0
@@ -116,5 +125,5 @@ extension UniqueBuffer where Element == UInt32 {
 
 extension UniqueBuffer: RandomAccessCollection {
   var startIndex: Int { 0 }
-  @inline(__always) var endIndex: Int { end.pointee }
+  @inline(__always) var endIndex: Int { count }
 }

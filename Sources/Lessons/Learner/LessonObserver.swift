@@ -42,12 +42,13 @@ struct LessonObserver: Observer {
     check(world)
   }
   /// Whether each part of the goal holds now.
-  func marks(_ world: any World) -> [Bool] {
-    parts.indices.map { answers[$0] ?? parts[$0].holds(in: world, evidence: evidence) }
+  func marks(_ world: any World) -> [Bool] { parts.indices.map { holds($0, in: world) } }
+  private func holds(_ part: Int, in world: any World) -> Bool {
+    answers[part] ?? parts[part].holds(in: world, evidence: evidence)
   }
   mutating func check(_ world: any World) {
     guard !isReached, !parts.isEmpty else { return }
-    isReached = marks(world).allSatisfy { $0 }
+    isReached = parts.indices.allSatisfy { holds($0, in: world) }
   }
 }
 
