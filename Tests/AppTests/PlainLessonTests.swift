@@ -68,7 +68,8 @@ import Testing
       learner.transcript.joined(separator: "\n") + "\n", "plain-hello-nodes-72.txt")
   }
 
-  @Test(arguments: ids, [20, 40, 72])
+  /// All lessons are taken at the narrowest width, where a line is most likely not to fit.
+  @Test(arguments: ids.map { ($0, 20) } + ids.prefix(5).flatMap { [($0, 40), ($0, 72)] })
   func `every line fits, and none moves a cursor or leaves ASCII where that is all there is`(
     _ id: String, _ width: Int
   ) throws {

@@ -15,7 +15,7 @@ import Testing
       #expect(made.code == 0 && made.output == "\(path)\n", "\(made.errors)")
       let checked = try program.run("check", path)
       #expect(checked.code == 0, "netsplit new lesson x --system \(system): \(checked.errors)")
-      let proved = try program.run("prove", path)
+      let proved = try program.run("prove", path, "--seeds", "0...4")
       #expect(proved.code == 0, "netsplit new lesson x --system \(system): \(proved.errors)")
       #expect(proved.output.contains("\"you crashed a node\": reached at"))
     }

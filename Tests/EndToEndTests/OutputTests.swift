@@ -121,6 +121,30 @@ import Testing
     #expect(pty.screen.text.contains("netsplit: The recording of this run is not whole"), "\(pty.shown)")
   }
 
+  @Test func `a planted link is not followed, and progress is private whatever the umask`() throws {
+    let program = try Program()
+    _ = try program.write("file", ProgressVerbTests.kept)
+    let result = try Self.shell(
+      """
+      mkdir -p state/netsplit/; echo mine >victim; ln -s "$PWD/victim" state/netsplit/progress.new; umask 0
+      netsplit progress import file >/dev/null && cat victim && stat -c %a state/netsplit/progress
+      """, in: program)
+    #expect(result.output == "mine\n600\n", "\(result.errors)")
+  }
+
+  @Test func `a pipe in the place of the progress is an error and no wait`() throws {
+    let line = "mkdir -p state/netsplit/; mkfifo state/netsplit/progress; netsplit progress"
+    let result = try Self.shell(line, in: try Program())
+    #expect(result.code != 0 && result.errorLines.count == 1, "\(result.errors)")
+  }
+
+  @Test func `an unknown language of the system changes no date`() throws {
+    let program = try ProgressVerbTests.program()
+    let usual = try Self.shell("netsplit progress", in: program)
+    let odd = try Self.shell("LANG=abcdefghijkl netsplit progress", in: program)
+    #expect(odd.code == 0 && odd.output == usual.output, "\(odd.errors)")
+  }
+
   @Test func `without a home nothing is put where all users meet`() throws {
     let before = try Set(FileManager.default.contentsOfDirectory(atPath: "/tmp"))
     let program = try Program()

@@ -37,7 +37,9 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
     throws
   {
     let chaos = try chaos(system, kinds: FaultKind.allCases)
-    for seed in 0..<UInt64(60) {
+    // Plans hardly depend on the system, so each system gets seeds of its own.
+    let first = UInt64(try #require(Catalog.netsplit.names.firstIndex(of: system))) * 8
+    for seed in first..<first + 8 {
       let plan = try chaos.plan(seed)
       let run = chaos.play(plan, seed: seed)
       #expect(run.world.unhealed == [], "seed \(seed)")

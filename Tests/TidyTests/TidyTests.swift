@@ -18,10 +18,11 @@ import Testing
   }
 
   @Test func noFunctionIsLongerThan60Lines() throws {
+    // A literal inside a loop would be compiled again for each line.
+    let head = #/ *([a-z@()]+ )*(func |init[(?<])/#
     var count = 0
     for file in try SourceTree.swift() {
-      for (index, line) in file.lines.enumerated() where line.contains(#/^ *([a-z@()]+ )*(func |init[(?<])/#)
-      {
+      for (index, line) in file.lines.enumerated() where line.prefixMatch(of: head) != nil {
         let indent = line.prefix { $0 == " " }
         let end = file.lines[index...].firstIndex { $0.hasPrefix(indent + "}") } ?? index
         // A requirement of a protocol has no body.
@@ -41,12 +42,13 @@ import Testing
   @Test func everyTargetImportsWhatTheManifestNamesAndNothingElse() throws {
     let targets = try ManifestTarget.all()
     #expect(targets.count > 12)
+    let statement = #/(@testable )?import (\w+)/#
     let programs = targets.filter(\.isProgram).map(\.name)
     for target in targets where target.name != "CTerminal" {
       var imported: Set<String> = []
       for file in try SourceTree.files(in: target.path) {
         for line in file.lines {
-          if let match = line.wholeMatch(of: #/(@testable )?import (\w+)/#) {
+          if let match = line.wholeMatch(of: statement) {
             imported.insert(String(match.2))
           }
         }
@@ -123,11 +125,12 @@ import Testing
   }
 
   @Test func neitherTheAppNorTheTerminalKnowsASystem() throws {
+    let type = #/struct (\w+): System\b/#, name = #/name: "([a-z0-9-]+)", version:/#
     let systems = try SourceTree.files(in: "Sources/Systems").flatMap { file in
-      file.code.compactMap { $0.firstMatch(of: #/struct (\w+): System\b/#).map { String($0.1) } }
+      file.code.compactMap { $0.firstMatch(of: type).map { String($0.1) } }
     }
     let names = try SourceTree.files(in: "Sources/Systems").flatMap { file in
-      file.lines.compactMap { $0.firstMatch(of: #/name: "([a-z0-9-]+)", version:/#).map { String($0.1) } }
+      file.lines.compactMap { $0.firstMatch(of: name).map { String($0.1) } }
     }
     #expect(systems.count >= 3 && names.count == systems.count)
     for file in try SourceTree.files(in: "Sources/App") + SourceTree.files(in: "Sources/TUI") {
