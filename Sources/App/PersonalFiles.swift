@@ -94,8 +94,9 @@ package struct PersonalFiles: Sendable {
   package func entries() -> [Entry] {
     let manager = FileManager.default
     let names = (try? manager.contentsOfDirectory(atPath: recordings)) ?? []
-    let all = names.filter { $0.hasSuffix(".netsplit") }.map { name -> Entry in
+    let all = names.filter { $0.hasSuffix(".netsplit") }.compactMap { name -> Entry? in
       let path = recordings + "/" + name
+      guard (try? TextFile.requireRegularFile(path)) != nil else { return nil }
       let attributes = try? manager.attributesOfItem(atPath: path)
       return Entry(
         path: path, name: String(name.dropLast(9)),
@@ -155,6 +156,7 @@ package struct PersonalFiles: Sendable {
   package func readSettings() -> (settings: Settings, problems: [String]) {
     guard FileManager.default.fileExists(atPath: configuration) else { return (Settings(), []) }
     do {
+      try TextFile.requireRegularFile(configuration)
       let (settings, problems) = Settings.parse(try TextFile(reading: configuration).text)
       return (settings, problems.map { located(configuration, $0) })
     } catch { return (Settings(), ["\(error)"]) }

@@ -29,7 +29,10 @@ package struct ProgressFile: Sendable {
 
   /// The progress so far, without touching anything.
   /// - Throws: what is wrong in the file, with its place; `cannotOpen` where there is none.
-  package func peek() throws -> Lessons.Progress { try ProgressFile.progress(in: path) }
+  package func peek() throws -> Lessons.Progress {
+    try TextFile.requireRegularFile(path)
+    return try ProgressFile.progress(in: path)
+  }
 
   /// Takes changes into the file, beside those that other programs have made.
   ///

@@ -100,7 +100,12 @@ void ct_guard_disarm(void) {
 void ct_capture_errors(const char *log_path) {
   if (!isatty(STDERR_FILENO)) return;
   int file = -1;
-  if (log_path) file = open(log_path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+  if (log_path) file = open(log_path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0600);
+  // A pipe that nobody reads would stop the program once it is full.
+  if (file >= 0 && lseek(file, 0, SEEK_END) < 0) {
+    close(file);
+    file = -1;
+  }
   if (file < 0) file = memfd_create("standard error", MFD_CLOEXEC);
   if (file < 0) return;
   int real = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 3);

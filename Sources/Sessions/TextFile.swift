@@ -21,6 +21,15 @@ package struct TextFile: Hashable, Sendable {
     try self.init(try TextFile.bytes(of: path), path: path, mayBeCut: mayBeCut)
   }
 
+  /// Refuses a pipe or a device in the place of one of the program's own files, because reading it may wait
+  /// for ever. A path where nothing is passes.
+  /// - Throws: `cannotOpen`.
+  package static func requireRegularFile(_ path: String) throws(TextFileError) {
+    var status = stat()
+    guard stat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG else { return }
+    throw .cannotOpen(path, reason: "a pipe, a device or a folder stands in the place of the file")
+  }
+
   /// Reads the whole lines in the first `mostBytes` bytes of a file.
   package init(readingHeadOf path: String, mostBytes: Int = 65_536) throws(TextFileError) {
     var (bytes, isWhole) = try TextFile.head(of: path, mostBytes: mostBytes)

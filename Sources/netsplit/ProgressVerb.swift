@@ -142,6 +142,9 @@ extension ProgressFile {
     guard exists else {
       throw ExitStatus.cannotOpen.error("there is no progress to \(verb) yet (\(shownPath(path)))")
     }
+    do {
+      try TextFile.requireRegularFile(path)
+    } catch { throw ExitStatus.cannotOpen.error("\(error)") }
     return try ProgressFile.read(path)
   }
 }

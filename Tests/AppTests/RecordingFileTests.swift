@@ -69,6 +69,18 @@ import Testing
     #expect(recording.runs.last?.commands.count == 3)
   }
 
+  @Test func `a pipe is read neither as a recording, nor as progress, nor as settings`() throws {
+    let home = AppFlowTests.Home(), files = home.files
+    for path in [files.recordings + "/a.netsplit", files.progress, files.configuration] {
+      try FileManager.default.createDirectory(
+        at: URL(filePath: path).deletingLastPathComponent(), withIntermediateDirectories: true)
+      try #require(mkfifo(path, 0o600) == 0)
+    }
+    #expect(files.entries().isEmpty)
+    #expect(files.progressFile.read().problem?.contains("a pipe") == true)
+    #expect(home.files.readSettings().problems.first?.contains("a pipe") == true)
+  }
+
   @Test func `nobody else can read what a person has played`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()

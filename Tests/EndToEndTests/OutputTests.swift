@@ -133,9 +133,9 @@ import Testing
   }
 
   @Test func `a pipe in the place of the progress is an error and no wait`() throws {
-    let line = "mkdir -p state/netsplit/; mkfifo state/netsplit/progress; netsplit progress"
+    let line = "mkdir -p state/netsplit/; cd state/netsplit/; mkfifo progress; netsplit progress 3<>progress"
     let result = try Self.shell(line, in: try Program())
-    #expect(result.code != 0 && result.errorLines.count == 1, "\(result.errors)")
+    #expect(result.code != 0 && result.errors.contains("a pipe"), "\(result.errors)")
   }
 
   @Test func `an unknown language of the system changes no date`() throws {
