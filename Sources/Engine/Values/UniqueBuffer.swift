@@ -24,7 +24,7 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   private var memory: Memory
   fileprivate var base: UnsafeMutablePointer<Element>
   private(set) var count = 0
-  /// Where `memory` has the count as well.
+  /// Where `memory` has the count as well, because it must know how many elements to destroy.
   private var end: UnsafeMutablePointer<Int>
   private var capacity: Int
 
