@@ -59,7 +59,7 @@ import Wording
     #expect(answer.hasPrefix("\"two primaries at once\" holds since 4."), "\(answer)")
     #expect(answer.hasSuffix("Enter goes there."))
     _ = app.update(.enter)
-    #expect(try play(app).world.now < .zero + .seconds(5))
+    #expect(try play(app).world.now < Instant.zero + .seconds(5))
     type("why g1 9", &app)
     #expect(try play(app).status == "The goal g1 has 3 parts.")
     type("why g7", &app)

@@ -126,6 +126,6 @@ import Testing
     #expect(play.world.roster.nodes.count == 12 && play.session.now == .zero)
     #expect(play.selection == .node(NodeID(0)), "n60 is gone")
     _ = play.update(.character("z"))
-    #expect(play.world.roster.nodes.count == 64 && play.session.now == .zero + .seconds(2))
+    #expect(play.world.roster.nodes.count == 64 && play.session.now == Instant.zero + .seconds(2))
   }
 }

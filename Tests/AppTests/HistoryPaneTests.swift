@@ -49,7 +49,7 @@ import Wording
     var checks = HistoryChecks()
     checks.follow(session)
     #expect(checks.verdict == "not linearizable")
-    session.seek(to: .zero + .seconds(4))
+    session.seek(to: Instant.zero + .seconds(4))
     checks.follow(session)
     #expect(checks.verdict == "linearizable so far")
     #expect(checks.broken == nil)

@@ -108,15 +108,15 @@ import Wording
     let tape = try #require(try play(app).layout[.timeline])
     press(&app, .press, Point(tape.x + tape.width / 2, tape.y + 1))
     let middle = try play(app).session.now
-    #expect(middle > .zero + .seconds(1) && middle < .zero + .seconds(3))
+    #expect(middle > Instant.zero + .seconds(1) && middle < Instant.zero + .seconds(3))
     press(&app, .drag, Point(tape.x + tape.width / 4, tape.y - 9))
     #expect(try play(app).session.now < middle)
     press(&app, .drag, Point(Self.size.width + 50, 0))
-    #expect(try play(app).session.now == .zero + .seconds(4))
+    #expect(try play(app).session.now == Instant.zero + .seconds(4))
     press(&app, .release, Point(0, 0))
     press(&app, .drag, Point(tape.x, tape.y))
-    #expect(try play(app).session.now == .zero + .seconds(4), "the button is up")
-    #expect(try play(app).session.end == .zero + .seconds(4))
+    #expect(try play(app).session.now == Instant.zero + .seconds(4), "the button is up")
+    #expect(try play(app).session.end == Instant.zero + .seconds(4))
   }
 
   @Test func `the wheel steps through events over the cluster, and moves in a list`() throws {

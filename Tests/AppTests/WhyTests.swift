@@ -74,7 +74,7 @@ import Wording
       _ = play.update(.character("y"))
       _ = play.update(key)
       _ = play.update(.enter)
-      #expect(play.session.now == .zero + .milliseconds(4_000), "\(key)")
+      #expect(play.session.now == Instant.zero + .milliseconds(4_000), "\(key)")
     }
   }
 

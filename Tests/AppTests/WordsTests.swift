@@ -220,8 +220,8 @@ import Wording
   }
 
   @Test func `an hour is told as one, and a long seek says how long it still takes`() {
-    #expect(minutes(.zero + .seconds(3_599)) == "59:59.000")
-    #expect(minutes(.zero + .seconds(36_000)) == "10:00:00.000")
+    #expect(minutes(Instant.zero + .seconds(3_599)) == "59:59.000")
+    #expect(minutes(Instant.zero + .seconds(36_000)) == "10:00:00.000")
   }
 
   // MARK: Keys

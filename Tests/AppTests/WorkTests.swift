@@ -23,9 +23,9 @@ import Workloads
     play.work()
     let shown = screen(play)
     #expect(shown.contains("Going to 1:00:00.000") && shown.contains("Esc stops"), "\(shown)")
-    #expect(play.session.now < .zero + .seconds(3_600))
+    #expect(play.session.now < Instant.zero + .seconds(3_600))
     play.finishWork()
-    #expect(play.session.now == .zero + .seconds(3_600) && play.status.hasPrefix("At 1:00:00.000."))
+    #expect(play.session.now == Instant.zero + .seconds(3_600) && play.status.hasPrefix("At 1:00:00.000."))
     var other = try self.play("heartbeat-failover").session
     other.advance(by: .seconds(3_600))
     #expect(play.world.digest == other.world.digest)
@@ -45,7 +45,7 @@ import Workloads
 
   @Test func `a short seek is done at once`() throws {
     let play = try play("heartbeat-failover", "seek 4s")
-    #expect(!play.isWorking && play.session.now == .zero + .seconds(4))
+    #expect(!play.isWorking && play.session.now == Instant.zero + .seconds(4))
   }
 
   @Test func `chaos finds the planted bug, and Enter shows how little it takes`() throws {

@@ -8,7 +8,7 @@ import Wording
     let world = try perform("10ms op c get")
     let operation = world.history[0]
     #expect(operation.status == .ok && operation.output == .text("0") && operation.attempts == 1)
-    #expect(operation.returned == .zero + .milliseconds(12), "1 ms there and 1 ms back")
+    #expect(operation.returned == Instant.zero + .milliseconds(12), "1 ms there and 1 ms back")
     #expect(world.lines(.outcome).map(\.text) == ["get: ok 0 after 2ms"])
   }
 
@@ -19,7 +19,7 @@ import Wording
     #expect(sends.map(\.other) == [NodeID(0), NodeID(1)])
     let operation = world.history[0]
     #expect(operation.status == .timeout && operation.attempts == 2 && operation.node == NodeID(1))
-    #expect(operation.returned == .zero + .milliseconds(210))
+    #expect(operation.returned == Instant.zero + .milliseconds(210))
     #expect(world.lines(.note).map(\.text) == ["no answer from n1 in 100ms: asks n2"])
   }
 
@@ -35,7 +35,7 @@ import Wording
     // n1 answers after 150 ms, when n2 has been asked already.
     let operation = world.history[0]
     #expect(operation.status == .ok && operation.attempts == 2)
-    #expect(operation.returned == .zero + .milliseconds(162))
+    #expect(operation.returned == Instant.zero + .milliseconds(162))
     #expect(world.lines(.outcome).count == 1, "the second answer changes nothing")
     #expect(world.lines(.receive).filter { $0.message?.kind == "reply" }.count == 2)
   }
@@ -45,7 +45,7 @@ import Wording
     roster.clients[0].tries = 1
     let world = try perform("10ms op c slowly", roster: roster)
     #expect(world.history[0].status == .timeout && world.history[0].output == nil)
-    #expect(world.history[0].returned == .zero + .milliseconds(110))
+    #expect(world.history[0].returned == Instant.zero + .milliseconds(110))
     #expect(world.lines(.outcome).count == 1)
   }
 
@@ -58,7 +58,7 @@ import Wording
   @Test func anOperationMayBeGivenAtANodeItself() throws {
     let world = try perform("10ms op n2 get")
     #expect(world.history[0].client == NodeID(1) && world.history[0].status == .ok)
-    #expect(world.history[0].returned == .zero + .milliseconds(10) && world.lines(.send).count == 0)
+    #expect(world.history[0].returned == Instant.zero + .milliseconds(10) && world.lines(.send).count == 0)
   }
 
   @Test func whatACrashedClientAskedForMayHaveTakenEffect() throws {

@@ -23,9 +23,9 @@ import Testing
   @Test func aTimerIsMeasuredOnTheNodesOwnClock() throws {
     let fast = try perform("clock n1 drift 250000ppm\n100ms op n1 set tick 100\n90ms op n1 set tock 5")
     // A clock that is a quarter too fast shows 100 ms more after 80 ms.
-    #expect(fast.lines(.timer).map(\.time).contains(.zero + .milliseconds(180)))
+    #expect(fast.lines(.timer).map(\.time).contains(Instant.zero + .milliseconds(180)))
     let slow = try perform("clock n1 drift -500000ppm\n100ms op n1 set tick 100")
-    #expect(slow.lines(.timer).map(\.time) == [.zero + .milliseconds(300)])
+    #expect(slow.lines(.timer).map(\.time) == [Instant.zero + .milliseconds(300)])
     #expect(slow.log("n1") == ["tick@150ms"])
   }
 
@@ -34,13 +34,13 @@ import Testing
     let world = try perform(
       "clock n1 drift 900000ppm\n100ms op n1 set tick \(length)\n200ms op n2 set tick 0")
     let fired = world.lines(.timer)
-    #expect(fired.first?.time == .zero + .milliseconds(100) + .microseconds(1))
-    #expect(fired.last?.time == .zero + .milliseconds(200), "one of no length goes off at once")
+    #expect(fired.first?.time == Instant(microseconds: 100_001))
+    #expect(fired.last?.time == Instant.zero + .milliseconds(200), "one of no length goes off at once")
   }
 
   @Test func aChangeOfRateDoesNotMoveATimerThatRuns() throws {
     let world = try perform("100ms op n1 set tick 100\n150ms clock n1 drift 900000ppm")
-    #expect(world.lines(.timer).map(\.time) == [.zero + .milliseconds(200)])
+    #expect(world.lines(.timer).map(\.time) == [Instant.zero + .milliseconds(200)])
   }
 
   @Test func settingATimerAnewReplacesItEarlierAndLater() throws {
@@ -61,8 +61,8 @@ import Testing
     let world = try perform("10ms op n1 set tick 50\n20ms op n1 set tock 20\n20ms op n2 set tick 20")
     #expect(world.log("n1") == ["tock@40ms", "tick@60ms"] && world.log("n2") == ["tick@40ms"])
     let set = try perform("10ms op n1 set tick 50", until: "20ms").nodes[0].timers
-    #expect(set.map(\.name) == ["tick"] && set[0].due == .zero + .milliseconds(60))
-    #expect(set[0].set == .zero + .milliseconds(10))
+    #expect(set.map(\.name) == ["tick"] && set[0].due == Instant.zero + .milliseconds(60))
+    #expect(set[0].set == Instant.zero + .milliseconds(10))
   }
 
   @Test func aTimerFiredByHandGoesOffNowAndNotAgain() throws {

@@ -37,9 +37,9 @@ import Testing
 
   @Test func noCorrectionMovesATimerNorMeasuresOne() throws {
     let running = try perform("100ms op n1 set tick 100\n150ms op n1 adjust 500")
-    #expect(running.lines(.timer).map(\.time) == [.zero + .milliseconds(200)])
+    #expect(running.lines(.timer).map(\.time) == [Instant.zero + .milliseconds(200)])
     let set = try perform("100ms op n1 slew 100 100000\n150ms op n1 set tick 100")
-    #expect(set.lines(.timer).map(\.time) == [.zero + .milliseconds(250)])
+    #expect(set.lines(.timer).map(\.time) == [Instant.zero + .milliseconds(250)])
   }
 
   @Test func theMonotonicClockIsTheCrystalsWhateverTheClockIsSetTo() throws {
@@ -69,9 +69,9 @@ import Testing
   @Test func whatWasDoneToAClockIsKeptForWhoAsksWhatItShowed() throws {
     let world = try perform("50ms clock n1 +10ms\n100ms op n1 adjust -10\n150ms clock n2 drift 20ppm")
     let changes = world.clockChanges(of: NodeID(0))
-    #expect(changes.map(\.instant) == [50, 100].map { .zero + .milliseconds($0) })
+    #expect(changes.map(\.instant) == [50, 100].map { Instant.zero + .milliseconds($0) })
     #expect(changes.map(\.isCorrection) == [false, true])
-    #expect(changes[0].clock.reading(at: .zero + .milliseconds(60)) == .zero + .milliseconds(70))
+    #expect(changes[0].clock.reading(at: Instant.zero + .milliseconds(60)) == Instant.zero + .milliseconds(70))
     #expect(world.clockChanges(of: NodeID(1)).count == 1)
   }
 }

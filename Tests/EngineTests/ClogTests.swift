@@ -63,7 +63,7 @@ import Testing
     #expect(before.losses == ["n1>n2 a#1: the link n1>n2 is cut"] && before.log("n2") == [])
     let after = try perform("5ms clog n1>n2 for 50ms\n10ms op n1 send a n2 1\n20ms cut n1>n2")
     #expect(after.losses == ["n1>n2 a#1: the link n1>n2 is cut"])
-    #expect(after.lines(.lost).map(\.time) == [.zero + .milliseconds(65)])
+    #expect(after.lines(.lost).map(\.time) == [Instant.zero + .milliseconds(65)])
   }
 
   @Test func aCloggedMessageCanBeDroppedDeliveredAndDuplicated() throws {
@@ -93,18 +93,18 @@ import Testing
     #expect(waiting.flights.map(\.isClogged) == [true] && waiting.flights.map(\.isHeld) == [false])
     #expect(waiting.flights.map(\.progress) == [0] && waiting.flights[0].due == nil)
     let link = waiting.link(from: NodeID(0), to: NodeID(1))
-    #expect(link.cloggedUntil == .zero + .milliseconds(100))
+    #expect(link.cloggedUntil == Instant.zero + .milliseconds(100))
     #expect(waiting.link(from: NodeID(1), to: NodeID(0)).cloggedUntil == nil)
     let moving = try perform(script, until: "104ms")
     #expect(moving.flights.map(\.isClogged) == [false] && moving.flights.map(\.progress) == [0.4])
     #expect(moving.link(from: NodeID(0), to: NodeID(1)).cloggedUntil == nil)
-    #expect(moving.flights[0].due == .zero + .milliseconds(110))
+    #expect(moving.flights[0].due == Instant.zero + .milliseconds(110))
   }
 
   @Test func aClogOfTheFutureIsNoReasonToGoOn() throws {
     // Its end is an event: time passes up to it, and nothing is left then.
     let world = try perform("5ms clog n1>n2 for 95ms", until: "50ms")
-    #expect(world.nextEventTime == .zero + .milliseconds(100))
+    #expect(world.nextEventTime == Instant.zero + .milliseconds(100))
     var end = world
     #expect(end.step() && !end.step())
   }

@@ -35,7 +35,8 @@ import Testing
 
   @Test func noDelayIsLongerThanTheLongestTimeThatATextMayName() throws {
     let world = try perform("link all pareto 1000d alpha 0.1\n10ms op n1 send a n2 1")
-    #expect(world.flights.map(\.due) == [.zero + .longest + .milliseconds(10)])
+    let due = Instant(microseconds: 10_000) + Duration.longest
+    #expect(world.flights.map(\.due) == [due])
   }
 
   @Test func lossDuplicationAndReorderingWorkWithEveryDelay() throws {

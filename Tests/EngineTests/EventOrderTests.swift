@@ -48,17 +48,17 @@ import Wording
 
   @Test func timePassesToTheEndEvenWhereNothingHappens() throws {
     var world = try perform("", until: "3s")
-    #expect(world.now == .zero + .seconds(3) && world.eventsAtNow == 0)
+    #expect(world.now == Instant.zero + .seconds(3) && world.eventsAtNow == 0)
     #expect(!world.step() && world.nextEventTime == nil)
   }
 
   @Test func aCopyIsASnapshotThatGoesItsOwnWay() throws {
     var world = try perform("5ms op n1 send a n2 1", until: "5ms")
     let snapshot = world, before = world.digest
-    world.run(until: .zero + .seconds(1))
+    world.run(until: Instant.zero + .seconds(1))
     #expect(snapshot.digest == before && world.digest != before)
     var again = snapshot
-    again.run(until: .zero + .seconds(1))
+    again.run(until: Instant.zero + .seconds(1))
     #expect(again.digest == world.digest)
   }
 }

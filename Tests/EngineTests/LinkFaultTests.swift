@@ -20,7 +20,7 @@ import Wording
   @Test func aPartitionStopsWhatIsUnderWayWhenItArrives() throws {
     let world = try perform("10ms op n1 send a n2 1\n15ms partition n1 | n2 n3")
     #expect(world.losses == ["n1>n2 a#1: a partition parts n1 and n2"])
-    #expect(world.lines(.lost).first?.time == .zero + .milliseconds(20))
+    #expect(world.lines(.lost).first?.time == Instant.zero + .milliseconds(20))
   }
 
   @Test func aNodeOnTwoSidesHearsBoth() throws {
@@ -97,7 +97,7 @@ import Wording
       """)
     let reason = "the link n1>n2 is cut for a"
     #expect(world.losses == ["n1>n2 a#2: \(reason)", "n1>n2 a#1: \(reason)"])
-    #expect(world.lines(.lost).map(\.time) == [11, 19].map { .zero + .milliseconds($0) })
+    #expect(world.lines(.lost).map(\.time) == [11, 19].map { Instant.zero + .milliseconds($0) })
     #expect(world.log("n2") == ["b0@15ms", "b3@21ms"] && world.log("n1") == ["a4@21ms"])
     let link = world.link(from: NodeID(0), to: NodeID(1))
     #expect(link.cutKinds == ["a"] && !link.isCut)

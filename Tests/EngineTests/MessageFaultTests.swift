@@ -7,7 +7,7 @@ import Wording
   @Test func aDroppedMessageNeverArrivesAndTheTraceSaysWhy() throws {
     let world = try perform("10ms op n1 send a n2 1\n15ms drop n1>n2 a#1")
     #expect(world.losses == ["n1>n2 a#1: it was dropped"] && world.log("n2") == [])
-    #expect(world.lines(.lost)[0].time == .zero + .milliseconds(15))
+    #expect(world.lines(.lost)[0].time == Instant.zero + .milliseconds(15))
   }
 
   @Test func aDuplicateIsACopyWithADelayOfItsOwn() throws {
@@ -32,7 +32,7 @@ import Wording
       "10ms op n1 send a n2 1\n14ms hold n1>n2 a#1\n60ms release n1>n2 a#1\n61ms duplicate n1>n2 a#1",
       until: "65ms")
     #expect(world.flights.map(\.progress) == [0.9, 0.4])
-    #expect(world.flights.map(\.due) == [66, 71].map { .zero + .milliseconds($0) })
+    #expect(world.flights.map(\.due) == [66, 71].map { Instant.zero + .milliseconds($0) })
   }
 
   @Test func deliverMakesAMessageArriveNow() throws {

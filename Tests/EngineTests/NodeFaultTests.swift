@@ -92,7 +92,7 @@ import Wording
   @Test func aFreezeForATimeEndsByItself() throws {
     let world = try perform("50ms freeze n2 for 100ms\n60ms op n1 send a n2 1")
     #expect(world.log("n2") == ["a1@150ms"])
-    #expect(world.nodes[1].condition == .up && world.nodes[1].since == .zero + .milliseconds(150))
+    #expect(world.nodes[1].condition == .up && world.nodes[1].since == Instant.zero + .milliseconds(150))
   }
 
   @Test func anEarlierThawEndsAFreezeForATimeAndTheNextFreezeIsItsOwn() throws {
@@ -103,7 +103,7 @@ import Wording
 
   @Test func aClientCanBeFrozenForATime() throws {
     let world = try perform("50ms freeze c for 60ms\n50ms op c get")
-    #expect(world.history[0].status == .ok && world.history[0].returned == .zero + .milliseconds(110))
+    #expect(world.history[0].status == .ok && world.history[0].returned == Instant.zero + .milliseconds(110))
   }
 
   @Test func aNodeFrozenBeforeItsStartStartsAtTheThaw() throws {

@@ -17,7 +17,7 @@ struct ToyRuns: Runs {
 }
 
 @Suite struct ConditionRunTests {
-  @Test(arguments: [
+  private static let values: [(String, String)] = [
     ("count(nodes)", "3"), ("count(nodes where up)", "2"), ("any(nodes where not up)", "on"),
     ("any(empty)", "off"), ("no(empty)", "on"), ("no(nodes where term > 2)", "on"), ("any(nodes)", "on"),
     ("share(nodes where up) == 2 / 3", "on"), ("share(ops where acked) == 2 / 3", "on"),
@@ -60,8 +60,8 @@ struct ToyRuns: Runs {
     ("max(load of runs where n1.up)", "0.25"), ("any(runs where load > 0.5)", "on"),
     ("share(runs where load > 0.5)", "0.5"),
     ("true or n1.term == 2", "on"), ("9223372036 * 1000000000 * 10", "-"),
-  ])
-  func everyOperatorGivesItsValue(_ text: String, _ value: String) throws {
+  ]
+  @Test(arguments: values) func everyOperatorGivesItsValue(_ text: String, _ value: String) throws {
     var other = ToyWorld.usual
     other.globals["load"] = .number(0.75)
     other.tables["nodes"]?[0][1] = .bool(false)

@@ -73,8 +73,8 @@ import Wording
     let part = try #require(LessonRun(lesson).changes(ofGoal: "g1", in: session)?.last)
     #expect(!part.holds && part.asked == nil)
     let (first, last) = (try #require(part.first), try #require(part.last))
-    #expect(first.holds && first.instant == .zero + .seconds(1))
-    #expect(!last.holds && last.instant == .zero + .seconds(3))
+    #expect(first.holds && first.instant == Instant.zero + .seconds(1))
+    #expect(!last.holds && last.instant == Instant.zero + .seconds(3))
     let record = try #require(last.record)
     #expect(session.world.traceLine(record).text == "restart n1")
   }
@@ -90,7 +90,7 @@ import Wording
     try session.submit(try session.text.parse("heal"))
     run.note(verb: "heal", in: &session)
     let part = try #require(run.changes(ofGoal: "g1", in: session)?.last)
-    #expect(part.holds && part.first?.instant == .zero + .seconds(2) && part.first == part.last)
+    #expect(part.holds && part.first?.instant == Instant.zero + .seconds(2) && part.first == part.last)
   }
 
   @Test func aPartThatAsksAnotherRunSaysWhich() throws {

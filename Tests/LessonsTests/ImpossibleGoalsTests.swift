@@ -33,7 +33,7 @@ import Wording
     let text = CommandText(
       roster: lesson.scenario.roster, schema: lesson.scenario.system.schema)
     var script = try ScriptText.read(found.lines, text: text)
-    script.until = Position(.zero + .seconds(40))
+    script.until = Position(Instant.zero + .seconds(40))
     #expect(script.commands.count < 10)
     let goal = try #require(lesson.goal("g1"))
     var run = makeRun("found", lesson, script)

@@ -24,7 +24,7 @@ let lessonPaths = [
 ]
 
 func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
-  let end = script.until ?? Position(.zero + .seconds(15))
+  let end = script.until ?? Position(Instant.zero + .seconds(15))
   return Run(name: name, scenario: lesson.scenario, branches: Branches(commands: script.commands, end: end))
 }
 

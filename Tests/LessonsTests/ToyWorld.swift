@@ -93,7 +93,7 @@ struct ToyWorld: World {
 
   /// Three nodes: n1 leads in term 1, n2 in term 2, n3 is down.
   static let usual = ToyWorld(
-    instant: .zero + .seconds(5),
+    instant: Instant.zero + .seconds(5),
     tables: [
       "nodes": [
         node("n1", up: true, "leader", term: 1, [1, 0, 0], log: [1, 3, 2], error: .milliseconds(-400)),

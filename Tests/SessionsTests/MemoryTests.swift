@@ -50,7 +50,7 @@ private struct Hoard: System {
     #expect(
       reason.sentence(in: world.roster)
         == "nothing happens after 16383ms, because the run became too large: end it earlier, or set size 10")
-    #expect(world.now == .zero + .seconds(60) && world.nextEventTime == nil)
+    #expect(world.now == Instant.zero + .seconds(60) && world.nextEventTime == nil)
     #expect(throws: reason) { try world.apply(.fault(.crash(NodeID(0), .plain)), by: .learner) }
     #expect(played(size: 10, for: .seconds(60)).stopReason == nil)
   }
@@ -60,7 +60,7 @@ private struct Hoard: System {
     var pieces = Playback(Hoard.scenario(size: 1_500))
     for second in 1...60 {
       var next = 0
-      while !pieces.run([], to: Position(.zero + .seconds(second)), mostEvents: next) { next += 777 }
+      while !pieces.run([], to: Position(Instant.zero + .seconds(second)), mostEvents: next) { next += 777 }
     }
     #expect(pieces.world.eventCount == whole.eventCount && pieces.world.digest == whole.digest)
   }
@@ -71,7 +71,7 @@ private struct Hoard: System {
     #expect(session.world.stopReason == nil && session.world.stateBytes > 50_000_000)
     #expect(session.snapshots.reduce(0) { $0 + $1.world.stateBytes } < 130_000_000)
     for second in [3, 41, 77] {
-      session.seek(to: .zero + .seconds(second))
+      session.seek(to: Instant.zero + .seconds(second))
       #expect(session.world.digest == played(size: 120, for: .seconds(second)).digest)
     }
   }

@@ -9,7 +9,7 @@ import Wording
 /// A chaos of a system of the catalog, 60 s long.
 func chaos(_ system: String, _ settings: [Command] = [], kinds: [FaultKind]? = nil) throws -> Chaos {
   Chaos(
-    try Catalog.netsplit.entry(named: system), until: .zero + .seconds(60), settings: settings, kinds: kinds)
+    try Catalog.netsplit.entry(named: system), until: Instant.zero + .seconds(60), settings: settings, kinds: kinds)
 }
 let majority = Command.set(parameter: "rule", to: .text("majority"))
 
@@ -79,15 +79,15 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
   @Test func aPlanNeedsTimeForItsPhases() throws {
     let entry = try Catalog.netsplit.entry(named: "replicated-kv")
     #expect(throws: PlanTooShort(system: "replicated-kv", least: .seconds(18))) {
-      try Chaos(entry, until: .zero + .milliseconds(17_999)).plan(1)
+      try Chaos(entry, until: Instant.zero + .milliseconds(17_999)).plan(1)
     }
-    let plan = try Chaos(entry, until: .zero + .seconds(18)).plan(1)
-    #expect(plan.phases.healed == .zero + .seconds(1) && plan.phases.settled == .zero + .seconds(16))
+    let plan = try Chaos(entry, until: Instant.zero + .seconds(18)).plan(1)
+    #expect(plan.phases.healed == Instant.zero + .seconds(1) && plan.phases.settled == Instant.zero + .seconds(16))
   }
 
   @Test func `a heavy run is left as soon as nobody waits for it`() throws {
     var chaos = try chaos("heartbeat-failover")
-    chaos = Chaos(chaos.entry, until: .zero + .seconds(3_600))
+    chaos = Chaos(chaos.entry, until: Instant.zero + .seconds(3_600))
     let plan = try chaos.plan(0)
     let run = chaos.play(plan, seed: 0, within: Bounds { true })
     #expect(run.isCut && run.world.eventCount < 50_000, "\(run.world.eventCount) events")

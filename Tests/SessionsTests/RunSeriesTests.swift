@@ -112,12 +112,12 @@ import Wording
 
   @Test func `a long run is kept in as many buckets as a short one and loses nothing`() throws {
     var world = try Self.run("heartbeat-failover", seed: 2)
-    world.run(until: .zero + .seconds(120))
+    world.run(until: Instant.zero + .seconds(120))
     var series = RunSeries()
     series.follow(world, generation: 1)
     #expect(series.buckets.count <= RunSeries.mostBuckets && series.width > RunSeries.leastWidth)
     let counted = (0..<world.traceCount).filter { world.traceEvent($0).isCounted }.count
-    #expect(series.buckets.map { $0.events.reduce(0, +) }.reduce(0, +) == counted)
-    #expect(series.merged(by: 5).map { $0.events.reduce(0, +) }.reduce(0, +) == counted)
+    #expect(series.buckets.flatMap(\.events).reduce(0, +) == counted)
+    #expect(series.merged(by: 5).flatMap(\.events).reduce(0, +) == counted)
   }
 }

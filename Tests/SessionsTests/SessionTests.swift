@@ -35,15 +35,15 @@ import Wording
       fresh.run([], to: Position(instant))
       #expect(portrait(session.world) == portrait(fresh.world), "\((instant - .zero).text)")
     }
-    session.seek(to: .zero + .seconds(60))
-    #expect(session.now == .zero + .seconds(3), "the live edge comes first")
+    session.seek(to: Instant.zero + .seconds(60))
+    #expect(session.now == Instant.zero + .seconds(3), "the live edge comes first")
   }
 
   @Test(arguments: [Scripts.heartbeat, Scripts.busy])
   func steppingAndSteppingBackAreInverseAtEveryPlace(_ text: String) throws {
     var session = try session(text)
     var past = [portrait(session.world)]
-    while session.now < .zero + .milliseconds(text == Scripts.busy ? 900 : 3_000), session.step() {
+    while session.now < Instant.zero + .milliseconds(text == Scripts.busy ? 900 : 3_000), session.step() {
       past.append(portrait(session.world))
       if past.count % 10 == 0 {
         #expect(session.stepBack() == true)
@@ -75,7 +75,7 @@ import Wording
       try Scripts.scenario("seed 1\n1s crash n3\n1500ms op c write cart book", of: "replicated-kv"),
       observer: Witness())
     var seen: [Instant] = []
-    while session.now < .zero + .milliseconds(1_600), session.step() { seen.append(session.now) }
+    while session.now < Instant.zero + .milliseconds(1_600), session.step() { seen.append(session.now) }
     #expect(seen.starts(with: [1_000_000, 1_500_000].map(Instant.init(microseconds:))), "\(seen)")
     var back: [Instant] = []
     while session.stepBack() { back.append(session.now) }
@@ -117,7 +117,7 @@ import Wording
     try submit("restart n2", to: &session)
     session.advance(by: .seconds(2))
     let future = portrait(session.world), run = session.run
-    session.seek(to: .zero + .milliseconds(2_500))
+    session.seek(to: Instant.zero + .milliseconds(2_500))
     #expect(!session.isAtEdge)
     try submit("crash n3", to: &session)
     #expect(session.isAtEdge && session.run.commands.count == 2)
@@ -125,7 +125,7 @@ import Wording
     let other = portrait(session.world), fork = session.run
     #expect(session.undo() == true)
     #expect(session.run.commands == run.commands && session.run.end == run.end)
-    #expect(session.now == .zero + .milliseconds(2_500), "the world is shown as it was before the action")
+    #expect(session.now == Instant.zero + .milliseconds(2_500), "the world is shown as it was before the action")
     session.seek(to: session.end)
     #expect(portrait(session.world) == future)
     #expect(session.redo() == true)
@@ -141,12 +141,12 @@ import Wording
     session.advance(by: .seconds(1))
     let edge = portrait(session.world)
     session.bookmark("alone")
-    session.seek(to: .zero + .seconds(2))
+    session.seek(to: Instant.zero + .seconds(2))
     session.bookmark("early")
     let alone = try #require(session.bookmark(named: "alone"))
     let early = try #require(session.bookmark(named: "early"))
     #expect(portrait(Playback(playing: alone).world) == edge)
-    #expect(early.commands == [] && early.end.instant == .zero + .seconds(2))
+    #expect(early.commands == [] && early.end.instant == Instant.zero + .seconds(2))
     let rule = try session.text.parse("set rule majority")
     let majority = Session.replay(alone, as: "majority", with: rule)
     #expect(majority.commands == alone.commands && majority.scenario.seed == alone.scenario.seed)
@@ -195,7 +195,7 @@ import Wording
     #expect(witness.gaps == 0 && witness.events == session.world.eventCount)
     let commands = (0..<session.world.traceCount).count { session.world.traceKind($0) == .command }
     #expect(witness.looks == 1 + witness.events + commands)
-    session.seek(to: .zero + .milliseconds(500))
+    session.seek(to: Instant.zero + .milliseconds(500))
     session.seek(to: session.end)
     #expect(session.observer as? Witness == witness, "going back and forth is seen once")
     session.observe(with: Witness())
@@ -213,12 +213,12 @@ import Wording
   @Test func whereNothingIsLeftToHappenAStepLeavesTimeWhereItIs() throws {
     var session = Session(try Scripts.scenario("2s crash n2", of: "ping-stream"))
     while session.step() {}
-    #expect(session.now == .zero + .seconds(2), "the last thing is the crash")
+    #expect(session.now == Instant.zero + .seconds(2), "the last thing is the crash")
     let end = portrait(session.world)
     #expect(session.step() == false)
     #expect(portrait(session.world) == end)
     #expect(session.stepBack() == true)
-    #expect(session.now < .zero + .seconds(1))
+    #expect(session.now < Instant.zero + .seconds(1))
   }
 
   @Test func aRefusedCommandIsNoPartOfTheRun() throws {
@@ -238,7 +238,7 @@ import Wording
   @Test func aScriptsCommandStandsBetweenTheEventsThatItsPlaceSays() throws {
     let run = Run(name: "a", scenario: try Scripts.scenario(script), branches: Branches(end: at(1_000)))
     let world = Playback(playing: run).world
-    let lines = (0..<world.traceCount).map(world.traceLine).filter { $0.time == .zero + .seconds(1) }
+    let lines = (0..<world.traceCount).map(world.traceLine).filter { $0.time == Instant.zero + .seconds(1) }
     let kinds = lines.map(\.kind)
     #expect(kinds.first == .timer, "\(lines.map(\.text))")
     let write = try #require(lines.firstIndex { $0.text.hasPrefix("op west write") })
@@ -252,9 +252,9 @@ import Wording
     let run = Run(name: "a", scenario: try Scripts.scenario(text), branches: Branches(end: at(1_060, 5)))
     let world = Playback(playing: run).world
     let crashes = (0..<world.traceCount).map(world.traceLine).filter { $0.text.hasPrefix("crash") }
-    #expect(crashes.map(\.time) == [.zero + .seconds(1), .zero + .milliseconds(1_050)])
+    #expect(crashes.map(\.time.microseconds) == [1_000_000, 1_050_000])
     let before = (0..<crashes[0].index).map(world.traceLine).last
-    #expect(before?.time == .zero + .seconds(1) && world.now == .zero + .milliseconds(1_060))
+    #expect(before?.time == Instant.zero + .seconds(1) && world.now == Instant.zero + .milliseconds(1_060))
   }
 
   @Test func whatAPersonDoesAfterAScriptAtTheSameInstantIsReplayedAfterIt() throws {
@@ -265,7 +265,7 @@ import Wording
     let played = portrait(session.world)
     #expect(portrait(Playback(playing: session.run).world) == played)
     session.advance(by: .seconds(1))
-    session.seek(to: .zero + .seconds(1))
+    session.seek(to: Instant.zero + .seconds(1))
     #expect(portrait(session.world) == played)
   }
 
@@ -278,7 +278,7 @@ import Wording
     let played = portrait(session.world)
     #expect(portrait(Playback(playing: session.run).world) == played)
     _ = session.step()
-    #expect(session.now == .zero + .milliseconds(1_050), "what was fired happens at the same instant")
+    #expect(session.now == Instant.zero + .milliseconds(1_050), "what was fired happens at the same instant")
     #expect(session.undo() == true)
     #expect(session.world.nodes[1].condition == .up && session.world.eventsAtNow == 0)
     #expect(session.undo() == true)

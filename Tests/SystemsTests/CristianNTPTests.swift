@@ -50,7 +50,7 @@ import Wording
       let script = "clock c \(seed % 2 == 0 ? "+" : "-")\(seed * 90)ms drift \(drift)ppm\nset poll 1s\n"
       var world = try world(script + "link all \(link) loss 10%", until: "0s", seed: seed)
       var known: Value?
-      while let next = world.nextEventTime, next < .zero + .seconds(90) {
+      while let next = world.nextEventTime, next < Instant.zero + .seconds(90) {
         _ = world.step()
         guard let stamp = world.field("c", "t4"), stamp != known, let bound = time(world, "bound"),
           let offset = time(world, "offset")

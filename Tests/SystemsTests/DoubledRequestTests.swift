@@ -31,7 +31,7 @@ import Testing
     guard let client = roster.clients.first?.name else { return nil }
     var world = entry.make(Setup(seed: 5, roster: roster))
     for rule in rules { try world.apply(text.parse(rule), by: .script) }
-    world.run(until: .zero + .seconds(1))
+    world.run(until: Instant.zero + .seconds(1))
     try world.apply(text.parse("op \(client) \(example)"), by: .learner)
     guard world.history.last?.effect == .write, let request = world.flights.first(where: \.isRequest) else {
       return nil
@@ -45,7 +45,7 @@ import Testing
     }
     world.run(until: world.now + .seconds(2))
     if deliversCopy { try world.apply(.fault(.release(copy)), by: .learner) }
-    world.run(until: .zero + .seconds(30))
+    world.run(until: Instant.zero + .seconds(30))
     // What a server saw last is no effect of the write.
     return world.nodes.compactMap { $0.inspection?.fields.filter { $0.name != "saw" } }
   }

@@ -65,7 +65,9 @@ private enum MD5 {
     var bytes = Array(text.utf8) + [0x80]
     bytes += Array(repeating: 0, count: 56 - bytes.count)
     var block = stride(from: 0, to: 56, by: 4).map { place in
-      (0..<4).reduce(UInt32(0)) { $0 | UInt32(bytes[place + $1]) << UInt32(8 * $1) }
+      var word: UInt32 = 0
+      for byte in bytes[place..<place + 4].reversed() { word = word << 8 | UInt32(byte) }
+      return word
     }
     block += [UInt32(text.utf8.count * 8), 0]
     let start: [UInt32] = [0x6745_2301, 0xefcd_ab89, 0x98ba_dcfe, 0x1032_5476]

@@ -346,7 +346,7 @@ extension Simulation<RaftWithLogs> {
       let delay = Delay.jitter(base: 3_500, spread: 1_750)
       try world.apply(.fault(.link(.all, LinkChange(delay: delay))), by: .script)
       try world.apply(.fault(.crash(NodeID(0), .plain)), by: .script)
-      while world.leader == nil, world.now < .zero + .seconds(10), world.step() {}
+      while world.leader == nil, world.now < Instant.zero + .seconds(10), world.step() {}
       return Int((world.now - .zero).inMicroseconds / 1_000) - run * 75 / runs
     }.sorted()
   }
@@ -366,7 +366,7 @@ extension Simulation<RaftWithLogs> {
 @Suite struct RaftChaosTests {
   private func chaos(_ settings: [(String, Value)] = [], kinds: [FaultKind]? = nil) throws -> Chaos {
     Chaos(
-      try Catalog.netsplit.entry(named: "raft"), until: .zero + .seconds(60),
+      try Catalog.netsplit.entry(named: "raft"), until: Instant.zero + .seconds(60),
       settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds, demandsOrder: true)
   }
 

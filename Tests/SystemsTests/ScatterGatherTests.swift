@@ -52,7 +52,7 @@ import Wording
   @Test func `with 20 servers, each slow once in 20 times, two of three searches are slow`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("copies 1", seed: $0) }
     let slow = worlds.map { share("slow", $0) }
-    #expect(abs(slow.reduce(0, +) / 3 - 64.2) < 5, "\(slow)")
+    #expect(abs(mean(slow) - 64.2) < 5, "\(slow)")
     #expect(worlds.allSatisfy { share("coverage", $0) == 100 && share("extra_load", $0) == 0 })
     #expect(share("slow", try searches("copies 1", "servers 1")) < 12)
   }
@@ -77,8 +77,8 @@ import Wording
   @Test func `a hedge after 15 ms leaves 1 in 20 searches slow, for 5 % more requests`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("hedge 15ms", seed: $0) }
     let slow = worlds.map { share("slow", $0) }, extra = worlds.map { share("extra_load", $0) }
-    #expect(abs(slow.reduce(0, +) / 3 - 4.9) < 3, "\(slow)")
-    #expect(abs(extra.reduce(0, +) / 3 - 5) < 1, "\(extra)")
+    #expect(abs(mean(slow) - 4.9) < 3, "\(slow)")
+    #expect(abs(mean(extra) - 5) < 1, "\(extra)")
     #expect(worlds.allSatisfy { share("coverage", $0) == 100 })
   }
   @Test func `a hedge that is too early asks everybody twice, and a late one helps nobody`() throws {
@@ -134,3 +134,5 @@ import Wording
     #expect(try !violations([.set(parameter: "dedupe", to: .bool(false))], 0...5).isEmpty)
   }
 }
+
+private func mean(_ values: [Double]) -> Double { values.reduce(0, +) / Double(values.count) }

@@ -30,9 +30,8 @@ import Wording
   @Test func whatIsNotAcknowledgedIsSentAgainAfterTwiceTheTimeEachTime() throws {
     let end = try stream("0s cut n1>n2 kind segment\n2s mend n1>n2 kind segment\nset give_up_after 60s")
     #expect(inbox(end) == [1, 2, 3, 4, 5], "\(end.story)")
-    let times = (0..<end.traceCount).map(end.traceLine).filter {
-      $0.kind == .send && $0.text.hasPrefix("segment number=1 ")
-    }.map { ($0.time - .zero).inMicroseconds / 1_000 }
+    let sends = (0..<end.traceCount).map(end.traceLine).filter { $0.kind == .send }
+    let times = sends.filter { $0.text.hasPrefix("segment number=1 ") }.map { $0.time.microseconds / 1_000 }
     // Syn at 100, its answer at 180: then after 200, 400, 800 and 1600 ms more.
     #expect(times == [180, 380, 780, 1_580, 3_180], "\(times)")
   }

@@ -149,7 +149,8 @@ import Wording
     for seed in UInt64(0)..<4 {
       let run = try #require(
         chaos.play(try chaos.plan(seed), seed: seed).world as? Simulation<VectorKV>)
-      let all = run.replicas.flatMap { $0.disk?.written ?? [] }.filter { $0.key == "plan" }.map(\.version)
+      let written = run.replicas.compactMap(\.disk).flatMap(\.written)
+      let all = written.filter { $0.key == "plan" }.map(\.version)
       for rule in VectorKV.Rule.allCases {
         func merged(_ a: [VectorKV.Version], _ b: [VectorKV.Version]) -> [VectorKV.Version] {
           VectorKV.Version.latest(of: a + b, by: rule)
