@@ -39,11 +39,10 @@ package enum Workload: String, CaseIterable, Sendable {
 protocol WorkloadNode: Node where Request == Never, Disk == Void {}
 
 extension WorkloadNode {
-  var inspection: Inspection { Inspection(badge: "", [:]) }
+  static var fields: [NodeField<Self>] { [] }
 }
 
 extension System where Process: WorkloadNode {
-  static var fields: [FieldSchema] { [] }
   func adjust(_ node: inout Process) {}
 }
 

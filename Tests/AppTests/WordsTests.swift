@@ -189,7 +189,6 @@ import Wording
     static let description = SystemDescription(
       name: "votes", version: 1, title: "", summary: "", sources: [], leftOut: "", shape: .row,
       nodes: ["n1", "n2"], epoch: "round")
-    static let fields = [FieldSchema("round", .int, "the round")]
     func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Voter { Voter() }
     func adjust(_ node: inout Voter) {}
     func epoch(of node: Voter) -> Int? { 3 }
@@ -198,7 +197,9 @@ import Wording
       typealias Message = Word
       typealias Timer = Word
       typealias Request = Never
-      var inspection: Inspection { Inspection(badge: "", ["round": .int(3)]) }
+      static let fields: [NodeField<Voter>] = [
+        NodeField("round", .int, "the round") { _ in .int(3) }
+      ]
       mutating func receive(_ message: Word, from sender: NodeID, _ io: inout Effects<Self>) {}
     }
   }

@@ -29,14 +29,4 @@ import Wording
     #expect(world.series("seconds") == [0, 1, 2] && world.series("hours").isEmpty)
     #expect(world.schema.series.map(\.chart) == ["Time"])
   }
-
-  @Test func aFieldThatHasTwoNamesIsToldWithBoth() throws {
-    let world = try perform("", until: "1s")
-    let shown = try #require(world.nodes[0].inspection)
-    #expect(world.schema.misnaming(by: shown) == nil)
-    #expect(
-      world.schema.misnaming(by: Inspection(badge: "", ["log": .none, "valeu": .none, "mood": .none]))
-        == "\(world.schema.description.name): its `fields` are [log, value, mood], but `inspection` shows "
-        + "[log, valeu, mood]; both need the same names in the same order")
-  }
 }

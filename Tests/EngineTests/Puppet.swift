@@ -13,11 +13,6 @@ struct Puppet: System {
     .time("pause", \.pause, .zero...(.seconds(1)), "how long a node takes for each event"),
     .flag("careful", \.careful, "whether damage is noticed"),
   ]
-  static let fields = [
-    FieldSchema("log", .list(.text), "what has happened to it, each with its own clock's time"),
-    FieldSchema("value", .int, "what is on its disk"),
-    FieldSchema("mood", .text, "how it was booted"),
-  ]
   static let metrics: [Metric<Puppet>] = [
     Metric("least", .int, "the least value on any disk") { run in
       run.replicas.compactMap(\.disk).min().map(Value.int) ?? .none
@@ -83,10 +78,14 @@ struct Puppet: System {
     var late: CallID?
     var denied: [CallID] = []
 
-    var inspection: Inspection {
-      Inspection(
-        badge: "DOLL", ["log": .list(log.map(Value.text)), "value": .int(disk), "mood": .text(mood)])
-    }
+    static let fields: [NodeField<Doll>] = [
+      NodeField("log", .list(.text), "what has happened to it, each with its own clock's time") {
+        .list($0.log.map(Value.text))
+      },
+      NodeField("value", .int, "what is on its disk") { .int($0.disk) },
+      NodeField("mood", .text, "how it was booted") { .text($0.mood) },
+    ]
+    var badge: Badge { Badge("DOLL") }
     private mutating func write(_ text: String, _ io: Effects<Self>) {
       log.append("\(text)@\((io.clock - .zero).text)")
     }

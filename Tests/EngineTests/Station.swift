@@ -14,13 +14,6 @@ struct Station: System {
   static let description = SystemDescription(
     name: "station", version: 1, title: "", summary: "", sources: [], leftOut: "", shape: .row,
     nodes: ["source", "station"])
-  static let fields = [
-    FieldSchema("arrivals", .list(.int), "when each job came, in microseconds"),
-    FieldSchema("works", .list(.int), "how long the work on each took"),
-    FieldSchema("departures", .list(.int), "when each was done"),
-    FieldSchema("area", .int, "the jobs present, summed over every microsecond"),
-    FieldSchema("present", .int, "the jobs that wait or are served"),
-  ]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Place {
     Place(
@@ -54,15 +47,15 @@ struct Station: System {
     var arrivals: [Int64] = [], works: [Int64] = [], departures: [Int64] = []
     var present: Int64 = 0, area: Int64 = 0, changed: Int64 = 0
 
-    var inspection: Inspection {
-      func list(_ times: [Int64]) -> Value { .list(times.map { .int(Int($0)) }) }
-      return Inspection(
-        badge: target == nil ? "STAT" : "SRC",
-        [
-          "arrivals": list(arrivals), "works": list(works), "departures": list(departures),
-          "area": .int(Int(area)), "present": .int(Int(present)),
-        ])
-    }
+    static let fields: [NodeField<Place>] = [
+      NodeField("arrivals", .list(.int), "when each job came, in microseconds") { list($0.arrivals) },
+      NodeField("works", .list(.int), "how long the work on each took") { list($0.works) },
+      NodeField("departures", .list(.int), "when each was done") { list($0.departures) },
+      NodeField("area", .int, "the jobs present, summed over every microsecond") { .int(Int($0.area)) },
+      NodeField("present", .int, "the jobs that wait or are served") { .int(Int($0.present)) },
+    ]
+    var badge: Badge { Badge(target == nil ? "STAT" : "SRC") }
+    private static func list(_ times: [Int64]) -> Value { .list(times.map { .int(Int($0)) }) }
     mutating func start(_ io: inout Effects<Self>) {
       if target != nil { waitForNext(&io) }
     }

@@ -9,7 +9,6 @@ private struct Hoard: System {
   static let description = SystemDescription(
     name: "hoard", version: 1, title: "", summary: "", sources: [], leftOut: "", shape: .row, nodes: ["n1"])
   static let parameters: [Parameter<Hoard>] = [.count("size", \.size, 0...10_000, "how much it keeps")]
-  static let fields = [FieldSchema("lists", .int, "how many it has")]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Keeper {
     Keeper(list: Array(repeating: 7, count: size))
@@ -22,7 +21,9 @@ private struct Hoard: System {
     enum Timer: String, CaseIterable, NamedKinds { case tick }
     /// One list that is kept many times takes the memory of the test only once.
     var list: [Int], lists: [[Int]] = []
-    var inspection: Inspection { Inspection(badge: "", tone: .plain, ["lists": .int(lists.count)]) }
+    static let fields: [NodeField<Keeper>] = [
+      NodeField("lists", .int, "how many it has") { .int($0.lists.count) }
+    ]
     mutating func start(_ io: inout Effects<Self>) { io.setTimer(.tick, after: .milliseconds(1)) }
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {}
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {

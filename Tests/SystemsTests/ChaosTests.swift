@@ -199,12 +199,11 @@ import Workloads
 }
 
 extension World {
-  /// The fields that each node shows, and the words that messages begin with, beside what the system says.
+  /// The badges that are too long, and the messages that do not begin with the name of their kind.
   func misnamed() -> [String] {
     var wrong: [String] = []
     for node in nodes {
       guard let inspection = node.inspection else { continue }
-      if let sentence = schema.misnaming(by: inspection) { wrong.append("\(node.name) of \(sentence)") }
       if inspection.badge.count > 5 { wrong.append("the badge \(inspection.badge) is too long") }
     }
     let sends = (0..<traceCount).lazy.filter { traceKind($0) == .send }

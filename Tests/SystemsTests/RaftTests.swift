@@ -240,7 +240,7 @@ private let safety = Raft.Store.safety.map(\.name)
 
 /// Servers that begin with given logs, as if all were switched on again at once.
 private struct RaftWithLogs: System {
-  static let description = Raft.description, fields = Raft.fields, invariants = Raft.invariants
+  static let description = Raft.description, invariants = Raft.invariants
   var raft = Raft()
   var disks: [Raft.Store.Disk] = []
 

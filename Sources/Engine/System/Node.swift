@@ -10,8 +10,10 @@ public protocol Node: Sendable {
   associatedtype Disk: Sendable = Void
   /// What is on the disk now. The engine saves it after each handler, before the handler's messages leave.
   var disk: Disk { get }
-  /// What people, lessons and golden files can see of the node.
-  var inspection: Inspection { get }
+  /// What people, lessons and golden files can see of the node, in this order.
+  static var fields: [NodeField<Self>] { get }
+  /// The word on the node's card, such as its role. It is empty by default.
+  var badge: Badge { get }
   /// Called when the node starts, also after a crash.
   mutating func start(_ io: inout Effects<Self>)
   /// Called when a message from another node arrives.

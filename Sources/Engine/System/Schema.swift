@@ -123,20 +123,6 @@ public final class Schema: Sendable {
       guarantees, keepsOnlyLastWrite, hasOrderedReads
     )
   }
-  /// An error message for the author of the system if an inspection has other fields than `nodeFields`; nil
-  /// if it has the same.
-  package func misnaming(by inspection: Inspection) -> String? {
-    let fields = nodeFields.map(\.name), shown = inspection.fields.map(\.name)
-    guard fields != shown else { return nil }
-    return
-      "\(description.name): its `fields` are [\(fields.joined(separator: ", "))], but `inspection` shows "
-      + "[\(shown.joined(separator: ", "))]; both need the same names in the same order"
-  }
-  /// Stops the program if an inspection has wrong fields, so that the author sees it at the first start. It
-  /// calls `fatalError`, because a release build would not print the message of a precondition.
-  func requireNames(of inspections: [Inspection]) {
-    if let sentence = inspections.lazy.compactMap(misnaming).first { fatalError(sentence) }
-  }
   /// All kinds of message in a run: those between nodes, one for each kind of request, and `reply`.
   public var allMessageKinds: [String] { messageKinds + requests.map(\.kind) + ["reply"] }
 }

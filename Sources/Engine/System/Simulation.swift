@@ -43,7 +43,6 @@ public struct Simulation<S: System>: Sendable {
     timers = UniqueBuffer(nodes.map { _ in [] })
     readSettings()
     for id in nodes { noteEpoch(of: id.index) }
-    schema.requireNames(of: nodes.map { processes[$0.index].node.inspection })
   }
   private static func nodes(of setup: Setup) -> [NodeID] { setup.roster.nodes.indices.map(NodeID.init) }
 

@@ -6,8 +6,6 @@ public protocol System: Sendable {
   init()
   /// The parameters that people can change.
   static var parameters: [Parameter<Self>] { get }
-  /// The fields of `Process.inspection`, in the same order.
-  static var fields: [FieldSchema] { get }
   /// Numbers, tables and series for conditions and charts, in addition to those of the engine.
   static var metrics: [Metric<Self>] { get }
   static var tables: [Table<Self>] { get }

@@ -54,13 +54,13 @@ extension Schema {
   public static func of<S: System>(_ type: S.Type) -> Schema {
     let defaults = S()
     let parameters = S.parameters.map { $0.schema(of: defaults) }
-    let requests = S.Process.Request.usages
+    let requests = S.Process.Request.usages, fields = S.Process.fields.map(\.schema)
     return Schema(
       description: S.description, parameters: parameters, requests: requests,
-      messageKinds: S.Process.Message.kinds, timers: S.Process.Timer.kinds, nodeFields: S.fields,
+      messageKinds: S.Process.Message.kinds, timers: S.Process.Timer.kinds, nodeFields: fields,
       globals: CoreTables.globals + S.metrics.map(\.schema)
         + parameters.map { FieldSchema($0.name, $0.type, $0.sentence) },
-      tables: CoreTables.all(nodeFields: S.fields, requests: requests) + S.tables.map(\.schema),
+      tables: CoreTables.all(nodeFields: fields, requests: requests) + S.tables.map(\.schema),
       series: S.series.map(\.schema),
       hasDamage: S.damage != nil, hasTornWrite: S.tornWrite != nil,
       guarantees: Guarantees(

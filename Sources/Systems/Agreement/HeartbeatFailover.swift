@@ -47,14 +47,6 @@ package struct HeartbeatFailover: System {
     .flag("persist", \.persist, "whether a restarted node reads its disk"),
     .flag("dedupe", \.dedupe, "whether a write that arrives again is written only once"),
   ]
-  package static let fields = [
-    FieldSchema("role", .symbol(["primary", "backup", "candidate"]), "what it takes itself for"),
-    FieldSchema("epoch", .int, "the latest reign it has heard of, counted from 1", believes: .latest),
-    FieldSchema("log", .list(.text), "the writes it holds, oldest first"),
-    FieldSchema(
-      "primary", .node, "whom it follows; nil when it does not know", believes: .role("primary")),
-    FieldSchema("votes", .int, "how many nodes want it as primary, itself included"),
-  ]
   package static let invariants = [
     Invariant<Server>("at most one node was made primary in each epoch") { servers in
       var reigns: [Int] = []
@@ -158,20 +150,27 @@ package struct HeartbeatFailover: System {
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     private var majority: Int { nodes.count / 2 + 1 }
 
-    package var inspection: Inspection {
-      let (badge, tone): (String, Tone) =
-        switch role {
-        case .primary: ("PRIM", .strong)
-        case .candidate: ("CAND", .waiting)
-        case .backup: ("BACK", .plain)
-        }
-      return Inspection(
-        badge: badge, tone: tone,
-        [
-          "role": .text(role.rawValue), "epoch": .int(disk.epoch),
-          "log": .list(disk.log.map { .text($0.text) }),
-          "primary": primary.map(Value.node) ?? .none, "votes": .int(votes.count),
-        ])
+    package static let fields: [NodeField<Server>] = [
+      NodeField("role", .symbol(["primary", "backup", "candidate"]), "what it takes itself for") {
+        .text($0.role.rawValue)
+      },
+      NodeField("epoch", .int, "the latest reign it has heard of, counted from 1", believes: .latest) {
+        .int($0.disk.epoch)
+      },
+      NodeField("log", .list(.text), "the writes it holds, oldest first") { node in
+        .list(node.disk.log.map { .text($0.text) })
+      },
+      NodeField("primary", .node, "whom it follows; nil when it does not know", believes: .role("primary")) {
+        $0.primary.map(Value.node) ?? .none
+      },
+      NodeField("votes", .int, "how many nodes want it as primary, itself included") { .int($0.votes.count) },
+    ]
+    package var badge: Badge {
+      switch role {
+      case .primary: Badge("PRIM", tone: .strong)
+      case .candidate: Badge("CAND", tone: .waiting)
+      case .backup: Badge("BACK")
+      }
     }
 
     // MARK: Handlers

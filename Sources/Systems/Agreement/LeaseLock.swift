@@ -48,17 +48,6 @@ package struct LeaseLock: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a worker waits for an answer before it asks again"),
   ]
-  package static let fields = [
-    FieldSchema(
-      "step", .symbol(Participant.Step.allCases.map(\.rawValue)), "what a worker does; nil for the others"),
-    FieldSchema("holds", .bool, "whether a worker believes that it holds the lock; nil for the others"),
-    FieldSchema(
-      "token", .int,
-      "the token of a worker's lease, the last that the lock gave, or the largest that the file saw",
-      believes: .latest),
-    FieldSchema("lines", .list(.text), "the lines of the file, or of a worker's copy"),
-    FieldSchema("holder", .node, "on the lock: whose lease runs"),
-  ]
   package static let tables: [Table<LeaseLock>] = [
     Table(
       "writes", "every write that has reached the file, oldest first",
@@ -210,20 +199,28 @@ extension LeaseLock {
     }
     fileprivate var holds: Bool { [.reads, .edits, .saves, .writes].contains(step) }
 
-    package var inspection: Inspection {
-      let lines = role == .file ? disk.lines : copy
-      let isWorker = role == .worker, number = isWorker ? (holds ? token : 0) : disk.token
-      let badge = holds ? "HOLD" : step == .asks ? "ASKS" : ""
-      let tone: Tone = holds ? .strong : step == .asks ? .waiting : .plain
-      return Inspection(
-        badge: badge, tone: tone,
-        [
-          "step": isWorker ? .text(step.rawValue) : .none, "holds": isWorker ? .bool(holds) : .none,
-          "token": number == 0 ? .none : .int(number),
-          "lines": role == .lock ? .none : .list(lines.map { .text($0.text) }),
-          "holder": disk.holder.map(Value.node) ?? .none,
-        ])
+    package static let fields: [NodeField<Participant>] = [
+      NodeField("step", .symbol(Step.allCases.map(\.rawValue)), "what a worker does; nil for the others") {
+        $0.role == .worker ? .text($0.step.rawValue) : .none
+      },
+      NodeField("holds", .bool, "whether a worker believes that it holds the lock; nil for the others") {
+        $0.role == .worker ? .bool($0.holds) : .none
+      },
+      NodeField(
+        "token", .int,
+        "the token of a worker's lease, the last that the lock gave, or the largest that the file saw",
+        believes: .latest
+      ) { $0.shownToken == 0 ? .none : .int($0.shownToken) },
+      NodeField("lines", .list(.text), "the lines of the file, or of a worker's copy") {
+        $0.role == .lock ? .none : $0.shownLines
+      },
+      NodeField("holder", .node, "on the lock: whose lease runs") { $0.disk.holder.map(Value.node) ?? .none },
+    ]
+    package var badge: Badge {
+      holds ? Badge("HOLD", tone: .strong) : step == .asks ? Badge("ASKS", tone: .waiting) : Badge()
     }
+    private var shownToken: Int { role == .worker ? (holds ? token : 0) : disk.token }
+    private var shownLines: Value { .list((role == .file ? disk.lines : copy).map { .text($0.text) }) }
 
     package mutating func start(_ io: inout Effects<Self>) {
       // Nobody knows how long the lease still runs that was given before the crash.

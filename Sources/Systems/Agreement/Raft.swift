@@ -54,17 +54,6 @@ package struct Raft: System {
       "sending", \.rules.sending, .zero...(.seconds(1)), "how long the leader takes to send one message"),
     .nodes("servers", \.servers, 1...15, "how many servers have the log"),
   ]
-  package static let fields = [
-    FieldSchema("role", .symbol(["follower", "candidate", "leader"]), "what it is in its term"),
-    FieldSchema("term", .int, "the latest term that it has heard of", believes: .latest),
-    FieldSchema(
-      "log", .list(.text), "its entries, each with its term: 2:cart=book; a dash is an empty entry"),
-    FieldSchema("voted_for", .node, "who has its vote in this term"),
-    FieldSchema("votes", .list(.node), "who has voted for it in this term, as far as it knows"),
-    FieldSchema("leader", .node, "whom it follows; nil when it knows none", believes: .role("leader")),
-    FieldSchema("committed", .int, "up to which index it knows that the log is committed"),
-    FieldSchema("store", .list(.text), "the values of all keys after the committed entries"),
-  ]
   package static let metrics: [Metric<Raft>] = [
     Metric("throughput", .int, "writes that took effect at the leader in the last second") { run in
       let leaders = run.replicas.compactMap(\.process).filter { $0.raft.role == .leader }
@@ -228,21 +217,38 @@ package struct Raft: System {
     package static func message(_ message: Message) -> Message { message }
     package static func timer(_ timer: Timer) -> Timer { timer }
 
-    package var inspection: Inspection {
-      let (badge, tone): (String, Tone) =
-        switch raft.role {
-        case .leader: ("LEAD", .strong)
-        case .candidate: ("CAND", .waiting)
-        case .follower: ("FOLL", .plain)
-        }
-      return Inspection(
-        badge: badge, tone: tone,
-        [
-          "role": .text(raft.role.rawValue), "term": .int(disk.currentTerm), "log": disk.log.value,
-          "voted_for": disk.votedFor.map(Value.node) ?? .none, "votes": .list(raft.votes.map(Value.node)),
-          "leader": raft.leader.map(Value.node) ?? .none, "committed": .int(raft.commitIndex),
-          "store": .list(values.sorted { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") }),
-        ])
+    package static let fields: [NodeField<Store>] = [
+      NodeField("role", .symbol(["follower", "candidate", "leader"]), "what it is in its term") {
+        .text($0.raft.role.rawValue)
+      },
+      NodeField("term", .int, "the latest term that it has heard of", believes: .latest) {
+        .int($0.disk.currentTerm)
+      },
+      NodeField(
+        "log", .list(.text), "its entries, each with its term: 2:cart=book; a dash is an empty entry"
+      ) { $0.disk.log.value },
+      NodeField("voted_for", .node, "who has its vote in this term") {
+        $0.disk.votedFor.map(Value.node) ?? .none
+      },
+      NodeField("votes", .list(.node), "who has voted for it in this term, as far as it knows") {
+        .list($0.raft.votes.map(Value.node))
+      },
+      NodeField("leader", .node, "whom it follows; nil when it knows none", believes: .role("leader")) {
+        $0.raft.leader.map(Value.node) ?? .none
+      },
+      NodeField("committed", .int, "up to which index it knows that the log is committed") {
+        .int($0.raft.commitIndex)
+      },
+      NodeField("store", .list(.text), "the values of all keys after the committed entries") { node in
+        .list(node.values.sorted { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") })
+      },
+    ]
+    package var badge: Badge {
+      switch raft.role {
+      case .leader: Badge("LEAD", tone: .strong)
+      case .candidate: Badge("CAND", tone: .waiting)
+      case .follower: Badge("FOLL")
+      }
     }
     package mutating func start(_ io: inout Effects<Self>) { raft.start(&io) }
     package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {

@@ -42,13 +42,6 @@ package struct Synod: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(3_600)),
       "how long a proposer waits for answers before it asks the silent acceptors again"),
   ]
-  package static let fields = [
-    FieldSchema("ballot", .int, "a proposer's last ballot; the ballot that an acceptor has promised"),
-    FieldSchema("wants", .text, "the value for which a proposer was asked"),
-    FieldSchema("proposes", .text, "the value that a proposer asks the acceptors to accept in its ballot"),
-    FieldSchema("accepted", .text, "what an acceptor has accepted last: the ballot and its value, 1:red"),
-    FieldSchema("knows", .text, "the value that a proposer knows to be chosen"),
-  ]
   package static let tables: [Table<Self>] = [
     Table(
       "decisions", "every ballot in which a majority of the acceptors has accepted the value",
@@ -177,19 +170,29 @@ package struct Synod: System {
     fileprivate var majority: Int { acceptors.count / 2 + 1 }
     fileprivate var isWaiting: Bool { wish != nil && decision == nil }
 
-    package var inspection: Inspection {
-      Inspection(
-        badge: String(badge.prefix(5)), tone: isWaiting ? .waiting : decision == nil ? .plain : .strong,
-        [
-          "ballot": .int(disk.ballot), "wants": wish.map(Value.text) ?? .none,
-          "proposes": (proposal?.value).map(Value.text) ?? .none,
-          "accepted": disk.accepted.map { .text("\($0)") } ?? .none,
-          "knows": decision.map(Value.text) ?? .none,
-        ])
+    package static let fields: [NodeField<Server>] = [
+      NodeField("ballot", .int, "a proposer's last ballot; the ballot that an acceptor has promised") {
+        .int($0.disk.ballot)
+      },
+      NodeField("wants", .text, "the value for which a proposer was asked") {
+        $0.wish.map(Value.text) ?? .none
+      },
+      NodeField("proposes", .text, "the value that a proposer asks the acceptors to accept in its ballot") {
+        ($0.proposal?.value).map(Value.text) ?? .none
+      },
+      NodeField(
+        "accepted", .text, "what an acceptor has accepted last: the ballot and its value, 1:red"
+      ) { node in node.disk.accepted.map { .text("\($0)") } ?? .none },
+      NodeField("knows", .text, "the value that a proposer knows to be chosen") {
+        $0.decision.map(Value.text) ?? .none
+      },
+    ]
+    package var badge: Badge {
+      Badge(String(badgeText.prefix(5)), tone: isWaiting ? .waiting : decision == nil ? .plain : .strong)
     }
     private var proposal: Proposal? { if case .accept(let proposal) = phase { proposal } else { nil } }
     /// `1:red` was accepted, `red?` is proposed, and `=red` is known to be chosen.
-    private var badge: String {
+    private var badgeText: String {
       if let decision { return "=\(decision)" }
       return disk.accepted.map { "\($0)" } ?? proposal.map { "\($0.value)?" } ?? ""
     }

@@ -24,10 +24,6 @@ package struct TokenRing: System {
     .time("hold", \.hold, .milliseconds(10)...(.seconds(1)), "how long a station holds or resends the token"),
     .flag("check", \.check, "whether a station leaves a token alone whose number it has seen"),
   ]
-  package static let fields = [
-    FieldSchema("state", .symbol(["waits", "holds", "passes"]), "what it has to do with the token"),
-    FieldSchema("number", .int, "the number of the last token that it took"),
-  ]
   package static let invariants = [
     Invariant<Station>("at most one station holds the token") { stations in
       stations.count { $0.disk.state == .holds } <= 1
@@ -82,11 +78,13 @@ package struct TokenRing: System {
       (self.next, self.ring, self.disk) = (next, ring, disk)
     }
 
-    package var inspection: Inspection {
-      Inspection(
-        badge: disk.state == .holds ? "TOKEN" : "", tone: disk.state == .holds ? .strong : .plain,
-        ["state": .text(disk.state.rawValue), "number": .int(disk.number)])
-    }
+    package static let fields: [NodeField<Station>] = [
+      NodeField("state", .symbol(["waits", "holds", "passes"]), "what it has to do with the token") {
+        .text($0.disk.state.rawValue)
+      },
+      NodeField("number", .int, "the number of the last token that it took") { .int($0.disk.number) },
+    ]
+    package var badge: Badge { disk.state == .holds ? Badge("TOKEN", tone: .strong) : Badge() }
     package mutating func start(_ io: inout Effects<Self>) {
       if disk.state != .waits { io.setTimer(.pass, after: ring.hold) }
     }

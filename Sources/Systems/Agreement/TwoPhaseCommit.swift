@@ -66,12 +66,6 @@ package struct TwoPhaseCommit: System {
       "timeout", \.timeout, .milliseconds(10)...(.seconds(10)),
       "how long the coordinator waits for votes, and a branch for the decision before it asks"),
   ]
-  package static let fields = [
-    FieldSchema("money", .int, "the money in its account; nil at the coordinator"),
-    FieldSchema("lock", .text, "the transfer that locks its account; nil if none does"),
-    FieldSchema("log", .list(.text), "the transfers on its disk, oldest first, each with its state"),
-    FieldSchema("waiting", .int, "the customers that wait for the locked account"),
-  ]
   package static let metrics = [
     Metric<Self>("total", .int, "the money in all accounts together", god: true) { run in
       .int(run.replicas.reduce(0) { $0 + ($1.disk?.balance ?? 0) })

@@ -84,14 +84,21 @@ extension TwoPhaseCommit {
     private var branches: [NodeID] { Array(nodes.dropFirst().prefix(2)) }
     var lock: Transfer? { disk.log.last { $0.state == .prepared }?.transfer }
 
-    package var inspection: Inspection {
+    package static let fields: [NodeField<Server>] = [
+      NodeField("money", .int, "the money in its account; nil at the coordinator") {
+        $0.disk.balance.map(Value.int) ?? .none
+      },
+      NodeField("lock", .text, "the transfer that locks its account; nil if none does") { node in
+        node.lock.map { .text("\($0)") } ?? .none
+      },
+      NodeField("log", .list(.text), "the transfers on its disk, oldest first, each with its state") { node in
+        .list(node.disk.log.map { .text("\($0)") })
+      },
+      NodeField("waiting", .int, "the customers that wait for the locked account") { .int($0.waiting.count) },
+    ]
+    package var badge: Badge {
       let isUndecided = disk.log.contains(where: \.isOpen)
-      return Inspection(
-        badge: lock.map { String("\($0)".prefix(5)) } ?? "", tone: isUndecided ? .waiting : .plain,
-        [
-          "money": disk.balance.map(Value.int) ?? .none, "lock": lock.map { .text("\($0)") } ?? .none,
-          "log": .list(disk.log.map { .text("\($0)") }), "waiting": .int(waiting.count),
-        ])
+      return Badge(lock.map { String("\($0)".prefix(5)) } ?? "", tone: isUndecided ? .waiting : .plain)
     }
     package mutating func start(_ io: inout Effects<Self>) {
       for entry in disk.log {

@@ -48,10 +48,6 @@ package struct Bigtable: System {
       "lease", \.lease, .milliseconds(500)...(.seconds(60)), "how long a server keeps its lock in silence"),
     .time("replay", \.replay, .milliseconds(1)...(.seconds(60)), "how long it takes to read a log"),
   ]
-  package static let fields = [
-    FieldSchema("serves", .list(.text), "the tablets that a server takes for its own"),
-    FieldSchema("locked", .list(.node), "on the lock service: who holds a lock"),
-  ]
   package static let invariants = [
     Invariant<Server>("a server has in its memory what is in the log") { nodes in
       let logs = nodes.filter { $0.id == files }.flatMap(\.disk.logs)
@@ -177,15 +173,17 @@ extension Bigtable {
       serving = tablets.indices.filter { disk.owners[$0].server == id }.map { Tablet(place: $0, token: 1) }
     }
 
-    package var inspection: Inspection {
-      let held = servers.filter { disk.locks[$0.index].isHeld }
-      return Inspection(
-        badge: reading.isEmpty ? "" : "READS", tone: reading.isEmpty ? .plain : .waiting,
-        [
-          "serves": servers.contains(id) ? .list(serving.map { .text(tablets[$0.place]) }) : .none,
-          "locked": id == Bigtable.lock ? .list(held.map(Value.node)) : .none,
-        ])
-    }
+    package static let fields: [NodeField<Server>] = [
+      NodeField("serves", .list(.text), "the tablets that a server takes for its own") {
+        servers.contains($0.id) ? .list($0.servedTablets) : .none
+      },
+      NodeField("locked", .list(.node), "on the lock service: who holds a lock") {
+        $0.id == Bigtable.lock ? .list($0.lockHolders.map(Value.node)) : .none
+      },
+    ]
+    package var badge: Badge { reading.isEmpty ? Badge() : Badge("READS", tone: .waiting) }
+    private var lockHolders: [NodeID] { servers.filter { disk.locks[$0.index].isHeld } }
+    private var servedTablets: [Value] { serving.map { .text(tablets[$0.place]) } }
 
     // MARK: Handlers
 

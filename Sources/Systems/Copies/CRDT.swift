@@ -47,10 +47,6 @@ package struct CRDT: System {
       "interval", \.interval, .milliseconds(10)...(.seconds(60)),
       "how long a replica waits before it sends its state again"),
   ]
-  package static let fields = [
-    FieldSchema("value", .any, "what it tells its clients: the number of likes, or the items"),
-    FieldSchema("state", .any, "what it merges: a number for each replica, or the items with their stamps"),
-  ]
   package static let metrics: [Metric<CRDT>] = [
     Metric("likes", .int, "how many likes were given and not taken back", god: true) { run in
       .int(run.replicas.reduce(0) { $0 + ($1.disk?.likes ?? 0) })
@@ -228,9 +224,14 @@ extension CRDT {
       disk = Disk(type: settings.type, replicas: nodes.count)
     }
 
-    package var inspection: Inspection {
-      Inspection(badge: "", ["value": disk.state.value, "state": disk.state.shown])
-    }
+    package static let fields: [NodeField<Server>] = [
+      NodeField("value", .any, "what it tells its clients: the number of likes, or the items") {
+        $0.disk.state.value
+      },
+      NodeField("state", .any, "what it merges: a number for each replica, or the items with their stamps") {
+        $0.disk.state.shown
+      },
+    ]
     package mutating func start(_ io: inout Effects<Self>) { io.setTimer(.send, after: settings.interval) }
     package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       var counter = disk.counter

@@ -51,12 +51,6 @@ package struct Dynamo: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a node waits before it tries again to hand a cart over"),
   ]
-  package static let fields = [
-    FieldSchema("cart", .text, "the items of the cart that is named cart"),
-    FieldSchema("beside", .text, "the items of the versions that it keeps beside this one"),
-    FieldSchema("hints", .list(.node), "the homes for which it keeps carts"),
-    FieldSchema("clocks", .list(.text), "the version vectors of these versions"),
-  ]
   package static let tables: [Table<Dynamo>] = [
     Table(
       "siblings", "every version that a node keeps beside another one of the same cart",

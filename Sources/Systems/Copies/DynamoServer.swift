@@ -70,19 +70,26 @@ extension Dynamo {
     /// The first N nodes of the preference list of a cart.
     func homes(of key: String) -> [NodeID] { Array(ring.nodes(after: key).prefix(settings.n)) }
 
-    package var inspection: Inspection {
-      let versions = disk.versions(of: "cart")
-      let hints = disk.owed.filter(\.isHint).map(\.home)
-      let role = homes(of: "cart").contains(id) ? "HOME" : ""
-      return Inspection(
-        badge: hints.isEmpty ? role : "HINT", tone: hints.isEmpty ? .plain : .waiting,
-        [
-          "cart": versions.first.map { .text($0.content) } ?? .none,
-          "beside": versions.count < 2
-            ? .none : .text(versions.dropFirst().map { "or \($0.content)" }.joined(separator: " ")),
-          "hints": .list(hints.map(Value.node)),
-          "clocks": .list(versions.map { .text($0.clock.description) }),
-        ])
+    package static let fields: [NodeField<Server>] = [
+      NodeField("cart", .text, "the items of the cart that is named cart") { node in
+        node.cartVersions.first.map { .text($0.content) } ?? .none
+      },
+      NodeField("beside", .text, "the items of the versions that it keeps beside this one") { $0.otherCarts },
+      NodeField("hints", .list(.node), "the homes for which it keeps carts") { node in
+        .list(node.disk.owed.filter(\.isHint).map { .node($0.home) })
+      },
+      NodeField("clocks", .list(.text), "the version vectors of these versions") { node in
+        .list(node.cartVersions.map { .text($0.clock.description) })
+      },
+    ]
+    package var badge: Badge {
+      if disk.owed.contains(where: \.isHint) { return Badge("HINT", tone: .waiting) }
+      return Badge(homes(of: "cart").contains(id) ? "HOME" : "")
+    }
+    private var cartVersions: [Version] { disk.versions(of: "cart") }
+    private var otherCarts: Value {
+      let others = cartVersions.dropFirst().map { "or \($0.content)" }
+      return others.isEmpty ? .none : .text(others.joined(separator: " "))
     }
 
     package mutating func start(_ io: inout Effects<Self>) { handOver(&io) }

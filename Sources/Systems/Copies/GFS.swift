@@ -71,12 +71,6 @@ package struct GFS: System {
       "lease", \.lease, .milliseconds(500)...(.seconds(60)),
       "how long a server is silent until it counts as dead"),
   ]
-  package static let fields = [
-    FieldSchema("copies", .int, "of a server: how many chunks are on its disk"),
-    FieldSchema("gets", .int, "of a server: the chunk that is being copied to it"),
-    FieldSchema("dead", .list(.node), "of the master: the servers that it takes for dead"),
-    FieldSchema("open", .int, "of the app: the requests that it has not answered yet"),
-  ]
   package static let invariants = [
     Invariant<Server>("copies of one version have the same records, in the same order") { nodes in
       let disks = nodes.map(\.disk)

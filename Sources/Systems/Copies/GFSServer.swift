@@ -119,18 +119,22 @@ extension GFS {
 
     init(id: NodeID, settings: GFS, disk: Disk) { (self.id, self.settings, self.disk) = (id, settings, disk) }
 
-    package var inspection: Inspection {
-      let gets = arriving.first?.place.chunk, isServer = servers.contains(id)
-      let dead = servers.filter { !alive.contains($0) }
-      return Inspection(
-        badge: gets == nil ? "" : "COPY", tone: gets == nil ? .plain : .waiting,
-        [
-          "copies": isServer ? .int(disk.versions.count { $0 > 0 }) : .none,
-          "gets": gets.map(Value.int) ?? .none,
-          "dead": id == master ? .list(dead.map(Value.node)) : .none,
-          "open": id == app ? .int(jobs.count) : .none,
-        ])
-    }
+    package static let fields: [NodeField<Server>] = [
+      NodeField("copies", .int, "of a server: how many chunks are on its disk") { node in
+        servers.contains(node.id) ? .int(node.disk.versions.count { $0 > 0 }) : .none
+      },
+      NodeField("gets", .int, "of a server: the chunk that is being copied to it") { node in
+        node.arriving.first.map { .int($0.place.chunk) } ?? .none
+      },
+      NodeField("dead", .list(.node), "of the master: the servers that it takes for dead") {
+        $0.id == master ? .list($0.deadServers.map(Value.node)) : .none
+      },
+      NodeField("open", .int, "of the app: the requests that it has not answered yet") {
+        $0.id == app ? .int($0.jobs.count) : .none
+      },
+    ]
+    package var badge: Badge { arriving.isEmpty ? Badge() : Badge("COPY", tone: .waiting) }
+    private var deadServers: [NodeID] { servers.filter { !alive.contains($0) } }
 
     // MARK: Handlers
 

@@ -52,11 +52,6 @@ package struct Kafka: System {
     .choice("commit", \.commit, "when the offset is written down: before, after or together with a booking"),
     .flag("keys", \.keys, "whether the bank refuses a payment that it has booked already"),
   ]
-  package static let fields = [
-    FieldSchema("leads", .list(.int), "of a broker: the partitions that it leads, as far as it knows"),
-    FieldSchema("reads", .list(.int), "of an app: the partitions that it reads"),
-    FieldSchema("booked", .list(.text), "of the bank: the payments that it has booked, oldest first"),
-  ]
   package static let invariants = [
     Invariant<Server>("brokers have the same records up to the high watermark") { servers in
       let logs = servers.filter { brokers.contains($0.id) }.map(\.disk.logs)

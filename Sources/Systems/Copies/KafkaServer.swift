@@ -116,15 +116,19 @@ extension Kafka {
     private var cluster: Cluster { disk.cluster }
     var leads: [Int] { disk.logs.indices.filter { cluster.partitions[$0].leader == id && id != controller } }
 
-    package var inspection: Inspection {
-      let reads = readings.indices.filter { readings[$0] != nil }
-      return Inspection(
-        badge: leads.isEmpty ? "" : "LEAD", tone: leads.isEmpty ? .plain : .strong,
-        [
-          "leads": .list(leads.map(Value.int)), "reads": .list(reads.map(Value.int)),
-          "booked": .list(disk.lines.map { .text($0.record.description) }),
-        ])
-    }
+    package static let fields: [NodeField<Server>] = [
+      NodeField("leads", .list(.int), "of a broker: the partitions that it leads, as far as it knows") {
+        .list($0.leads.map(Value.int))
+      },
+      NodeField("reads", .list(.int), "of an app: the partitions that it reads") {
+        .list($0.reads.map(Value.int))
+      },
+      NodeField(
+        "booked", .list(.text), "of the bank: the payments that it has booked, oldest first"
+      ) { node in .list(node.disk.lines.map { .text($0.record.description) }) },
+    ]
+    package var badge: Badge { leads.isEmpty ? Badge() : Badge("LEAD", tone: .strong) }
+    private var reads: [Int] { readings.indices.filter { readings[$0] != nil } }
     package mutating func start(_ io: inout Effects<Self>) {
       heard = Array(repeating: io.monotonic, count: nodes)
       fetches = heard.map { now in Array(repeating: Fetch(caughtUp: now), count: nodes) }

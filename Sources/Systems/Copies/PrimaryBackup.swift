@@ -42,14 +42,6 @@ package struct PrimaryBackup: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long the primary waits before it sends again what the backup has not confirmed"),
   ]
-  package static let fields = [
-    FieldSchema("role", .symbol(["primary", "backup"]), "what it takes itself for"),
-    FieldSchema(
-      "epoch", .int, "how many primaries there were, as far as it knows", believes: .latest),
-    FieldSchema("log", .list(.text), "the writes that it holds, oldest first"),
-    FieldSchema("open", .int, "the requests that it has not answered yet"),
-    FieldSchema("lag", .int, "on the primary: how many writes the backup has not confirmed"),
-  ]
   package static let invariants = [
     Invariant<Server>("at most one node is primary in each epoch") { replicas in
       let epochs = replicas.filter { $0.disk.role == .primary }.map(\.disk.epoch)
@@ -177,15 +169,22 @@ extension PrimaryBackup {
     }
     private var isPrimary: Bool { disk.role == .primary }
 
-    package var inspection: Inspection {
-      Inspection(
-        badge: isPrimary ? "PRIM" : "BACK", tone: isPrimary ? .strong : .plain,
-        [
-          "role": .text(disk.role.rawValue), "epoch": .int(disk.epoch),
-          "log": .list(disk.log.map { .text($0.value) }), "open": .int(pending.count),
-          "lag": isPrimary ? .int(disk.log.count - held) : .none,
-        ])
-    }
+    package static let fields: [NodeField<Server>] = [
+      NodeField("role", .symbol(["primary", "backup"]), "what it takes itself for") {
+        .text($0.disk.role.rawValue)
+      },
+      NodeField("epoch", .int, "how many primaries there were, as far as it knows", believes: .latest) {
+        .int($0.disk.epoch)
+      },
+      NodeField("log", .list(.text), "the writes that it holds, oldest first") { node in
+        .list(node.disk.log.map { .text($0.value) })
+      },
+      NodeField("open", .int, "the requests that it has not answered yet") { .int($0.pending.count) },
+      NodeField("lag", .int, "on the primary: how many writes the backup has not confirmed") {
+        $0.isPrimary ? .int($0.disk.log.count - $0.held) : .none
+      },
+    ]
+    package var badge: Badge { isPrimary ? Badge("PRIM", tone: .strong) : Badge("BACK") }
 
     // MARK: Handlers
 

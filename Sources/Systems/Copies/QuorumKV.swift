@@ -49,11 +49,6 @@ package struct QuorumKV: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a node waits before it sends again what nobody has answered"),
   ]
-  package static let fields = [
-    FieldSchema("values", .list(.text), "the values that it holds"),
-    FieldSchema("stamps", .list(.any), "when each of them was written, and the node that took the write"),
-    FieldSchema("open", .int, "the requests that it has not answered yet"),
-  ]
   package static let invariants = [
     Invariant<Server>("a stamp belongs to one value") { servers in
       StampedDisk.agree(servers.map(\.disk))
@@ -124,15 +119,18 @@ package struct QuorumKV: System {
     private var replicas: ArraySlice<NodeID> { nodes.prefix(settings.n) }
     private var leader: NodeID { nodes[0] }
 
-    package var inspection: Inspection {
-      let role = !replicas.contains(id) ? "FAR" : settings.reads != .quorum && id == leader ? "LEAD" : ""
-      return Inspection(
-        badge: open.isEmpty ? role : "ASKS", tone: open.isEmpty ? .plain : .waiting,
-        [
-          "values": .list(disk.values.map { .text($0.description) }),
-          "stamps": .list(disk.values.map(stamp(of:))),
-          "open": .int(open.count),
-        ])
+    package static let fields: [NodeField<Server>] = [
+      NodeField("values", .list(.text), "the values that it holds") { node in
+        .list(node.disk.values.map { .text($0.description) })
+      },
+      NodeField("stamps", .list(.any), "when each of them was written, and the node that took the write") {
+        .list($0.disk.values.map($0.stamp(of:)))
+      },
+      NodeField("open", .int, "the requests that it has not answered yet") { .int($0.open.count) },
+    ]
+    package var badge: Badge {
+      guard open.isEmpty else { return Badge("ASKS", tone: .waiting) }
+      return Badge(!replicas.contains(id) ? "FAR" : settings.reads != .quorum && id == leader ? "LEAD" : "")
     }
     private func stamp(of held: StampedValue) -> Value {
       .list([.time(.microseconds(Int64(held.stamp.number))), .node(held.stamp.node)])

@@ -47,11 +47,6 @@ package struct Register3: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a replica waits before it sends again what nobody has answered"),
   ]
-  package static let fields = [
-    FieldSchema("values", .list(.text), "the values that it holds"),
-    FieldSchema("stamps", .list(.any), "the stamps of these values: a number, and the replica that wrote"),
-    FieldSchema("open", .int, "the requests that it has not answered yet"),
-  ]
   package static let metrics = [
     Metric<Register3>(
       "unanswered", .int,
@@ -128,14 +123,16 @@ package struct Register3: System {
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     fileprivate var majority: Int { nodes.count / 2 + 1 }
 
-    package var inspection: Inspection {
-      Inspection(
-        badge: open.isEmpty ? "" : "ASKS", tone: open.isEmpty ? .plain : .waiting,
-        [
-          "values": .list(disk.values.map { .text($0.description) }),
-          "stamps": .list(disk.values.map(\.stamp.value)), "open": .int(open.count),
-        ])
-    }
+    package static let fields: [NodeField<Server>] = [
+      NodeField("values", .list(.text), "the values that it holds") { node in
+        .list(node.disk.values.map { .text($0.description) })
+      },
+      NodeField("stamps", .list(.any), "the stamps of these values: a number, and the replica that wrote") {
+        .list($0.disk.values.map(\.stamp.value))
+      },
+      NodeField("open", .int, "the requests that it has not answered yet") { .int($0.open.count) },
+    ]
+    package var badge: Badge { open.isEmpty ? Badge() : Badge("ASKS", tone: .waiting) }
     package mutating func start(_ io: inout Effects<Self>) { sendAgain(&io) }
     package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       isWaiting = false

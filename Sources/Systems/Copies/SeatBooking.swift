@@ -48,11 +48,6 @@ package struct SeatBooking: System {
       "exchange", \.exchange, .milliseconds(10)...(.seconds(60)),
       "with mode per_region, how long a server waits before it sends its list to the others"),
   ]
-  package static let fields = [
-    FieldSchema("sold", .list(.text), "the seats that are sold by its list, once for each passenger"),
-    FieldSchema("saw", .text, "what it last heard of a seat; nil if it has asked for none"),
-    FieldSchema("open", .int, "the passengers that it has not answered yet"),
-  ]
   package static let metrics = [
     Metric<Self>("oversold", .int, "the seats that belong to more than one passenger", god: true) { run in
       .int(oversold(run.replicas.compactMap(\.disk)).count)
@@ -195,14 +190,18 @@ package struct SeatBooking: System {
     /// The node whose list decides.
     private var keeper: NodeID { settings.mode == .perRegion ? id : nodes[0] }
 
-    package var inspection: Inspection {
+    package static let fields: [NodeField<Server>] = [
+      NodeField(
+        "sold", .list(.text), "the seats that are sold by its list, once for each passenger"
+      ) { node in .list(node.disk.sold.map { .text($0.seat) }) },
+      NodeField("saw", .text, "what it last heard of a seat; nil if it has asked for none") {
+        $0.saw.map(Value.text) ?? .none
+      },
+      NodeField("open", .int, "the passengers that it has not answered yet") { .int($0.open.count) },
+    ]
+    package var badge: Badge {
       let isOversold = !SeatBooking.oversold([disk]).isEmpty
-      return Inspection(
-        badge: "", tone: isOversold ? .bad : open.isEmpty ? .plain : .waiting,
-        [
-          "sold": .list(disk.sold.map { .text($0.seat) }), "saw": saw.map(Value.text) ?? .none,
-          "open": .int(open.count),
-        ])
+      return Badge(tone: isOversold ? .bad : open.isEmpty ? .plain : .waiting)
     }
     package mutating func start(_ io: inout Effects<Self>) {
       if settings.mode == .perRegion, !disk.sales.isEmpty { io.setTimer(.exchange, after: settings.exchange) }

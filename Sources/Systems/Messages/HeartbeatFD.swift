@@ -52,16 +52,6 @@ package struct HeartbeatFD: System {
     ),
     .flag("take_back", \.takeBack, "whether a heartbeat ends the suspicion of its sender"),
   ]
-  package static let fields = [
-    FieldSchema("role", .symbol(["monitor", "watched"]), "whether it watches the others"),
-    FieldSchema("suspects", .list(.node), "whom the monitor suspects now"),
-    FieldSchema("sent", .int, "how many heartbeats it has sent since it started"),
-    FieldSchema("busy", .bool, "whether a heartbeat is due that has not left"),
-    FieldSchema(
-      "watch", .any,
-      "of the monitor, a row for each node: its opinion, how long the node was silent and phi of that, at "
-        + "the monitor's last event"),
-  ]
   package static let eventualInvariants = [
     Invariant<Peer>("the monitor suspects nobody who is up") { peers in
       peers.allSatisfy { monitor in
@@ -230,18 +220,29 @@ extension HeartbeatFD {
       (self.settings, self.disk) = (settings, disk)
     }
 
-    package var inspection: Inspection {
-      let suspects = watches.filter(\.isSuspected).map { Value.node($0.node) }
-      let badge =
-        monitor == nil ? (suspects.isEmpty ? "MON" : "SUSP") : isBusy ? "BUSY" : "NODE"
-      return Inspection(
-        badge: badge, tone: isBusy || !suspects.isEmpty ? .waiting : monitor == nil ? .strong : .plain,
-        [
-          "role": .text(monitor == nil ? "monitor" : "watched"),
-          "suspects": monitor == nil ? .list(suspects) : .none,
-          "sent": monitor == nil ? .none : .int(sent), "busy": monitor == nil ? .none : .bool(isBusy),
-          "watch": monitor == nil ? .table(watches.map(row)) : .none,
-        ])
+    package static let fields: [NodeField<Peer>] = [
+      NodeField("role", .symbol(["monitor", "watched"]), "whether it watches the others") {
+        .text($0.monitor == nil ? "monitor" : "watched")
+      },
+      NodeField("suspects", .list(.node), "whom the monitor suspects now") { node in
+        node.monitor == nil ? .list(node.watches.filter(\.isSuspected).map { Value.node($0.node) }) : .none
+      },
+      NodeField("sent", .int, "how many heartbeats it has sent since it started") {
+        $0.monitor == nil ? .none : .int($0.sent)
+      },
+      NodeField("busy", .bool, "whether a heartbeat is due that has not left") {
+        $0.monitor == nil ? .none : .bool($0.isBusy)
+      },
+      NodeField(
+        "watch", .any,
+        "of the monitor, a row for each node: its opinion, how long the node was silent and phi of that, at "
+          + "the monitor's last event"
+      ) { $0.monitor == nil ? .table($0.watches.map($0.row)) : .none },
+    ]
+    package var badge: Badge {
+      let suspects = watches.contains(where: \.isSuspected)
+      let text = monitor == nil ? (suspects ? "SUSP" : "MON") : isBusy ? "BUSY" : "NODE"
+      return Badge(text, tone: isBusy || suspects ? .waiting : monitor == nil ? .strong : .plain)
     }
     private func row(_ watch: Watch) -> [Value] {
       let silence = looked - watch.heard

@@ -40,10 +40,6 @@ package struct PingStream: System {
       "give_up_after", \.giveUpAfter, .milliseconds(1)...(.seconds(600)),
       "of tcp: after how long without an acknowledgement n1 gives a connection up and opens another"),
   ]
-  package static let fields = [
-    FieldSchema("sent", .list(.int), "the numbers that this node has sent, in order"),
-    FieldSchema("received", .list(.int), "the numbers that have arrived here, in the order of arrival"),
-  ]
   package static let invariants = [
     Invariant<Peer>("inside one connection n2 reads what n1 writes, in order and once") { peers in
       guard let source = peers.first?.source, let sink = peers.last?.sink,
@@ -81,11 +77,18 @@ package struct PingStream: System {
       self.stream = stream
       if receiver == nil { sink = StreamSink() } else { source = StreamSource(patience: stream.patience) }
     }
-    package var inspection: Inspection {
+    package static let fields: [NodeField<Peer>] = [
+      NodeField("sent", .list(.int), "the numbers that this node has sent, in order") {
+        .list($0.sent.map(Value.int))
+      },
+      NodeField("received", .list(.int), "the numbers that have arrived here, in the order of arrival") {
+        .list($0.received.map(Value.int))
+      },
+    ]
+    package var badge: Badge {
       let isOpening = source?.state == .opening
-      return Inspection(
-        badge: receiver == nil ? "RECV" : isOpening ? "OPENS" : "SEND", tone: isOpening ? .waiting : .plain,
-        ["sent": .list(sent.map(Value.int)), "received": .list(received.map(Value.int))])
+      return Badge(
+        receiver == nil ? "RECV" : isOpening ? "OPENS" : "SEND", tone: isOpening ? .waiting : .plain)
     }
     package mutating func start(_ io: inout Effects<Self>) {
       if receiver != nil { io.setTimer(.next, after: stream.interval) }

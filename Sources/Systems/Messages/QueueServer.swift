@@ -58,13 +58,6 @@ package struct QueueServer: System {
     .count("capacity", \.capacity, 1...1_000, "how many requests the server does in a second"),
     .choice("work", \.work, "whether their times are exponential, or all the same"),
   ]
-  package static let fields = [
-    FieldSchema("answers", .int, "in the last second: at clients those in time, at the server all it sent"),
-    FieldSchema("waiting", .int, "callers that wait for an answer; at the server: requests in its queue"),
-    FieldSchema("retries", .int, "on clients: how often a caller has tried again"),
-    FieldSchema("tokens", .int, "on clients: how many retries the budget has left"),
-    FieldSchema("wait", .time, "on the server: how long the request it took last had waited"),
-  ]
   package static let metrics: [Metric<QueueServer>] = [
     Metric("goodput", .int, "answers in the last second that came in time") { run in
       guard let clients = run.clients else { return .int(0) }
@@ -175,16 +168,25 @@ package struct QueueServer: System {
       clients?.settings = settings
       server?.settings = settings
     }
-    package var inspection: Inspection {
-      Inspection(
-        badge: clients != nil ? "CALL" : server?.badge ?? "", tone: server?.tone ?? .plain,
-        [
-          "answers": (clients?.answers ?? server?.answers).map(Value.int) ?? .none,
-          "waiting": (clients?.open ?? server?.queue.count).map(Value.int) ?? .none,
-          "retries": clients.map { .int($0.retries) } ?? .none,
-          "tokens": clients.map { $0.settings.budget ? .int($0.bucket.tokens) : .none } ?? .none,
-          "wait": server.map { .time(.microseconds($0.lastWait)) } ?? .none,
-        ])
+    package static let fields: [NodeField<Participant>] = [
+      NodeField("answers", .int, "in the last second: at clients those in time, at the server all it sent") {
+        ($0.clients?.answers ?? $0.server?.answers).map(Value.int) ?? .none
+      },
+      NodeField("waiting", .int, "callers that wait for an answer; at the server: requests in its queue") {
+        ($0.clients?.open ?? $0.server?.queue.count).map(Value.int) ?? .none
+      },
+      NodeField("retries", .int, "on clients: how often a caller has tried again") { node in
+        node.clients.map { .int($0.retries) } ?? .none
+      },
+      NodeField("tokens", .int, "on clients: how many retries the budget has left") { node in
+        node.clients.map { $0.settings.budget ? .int($0.bucket.tokens) : .none } ?? .none
+      },
+      NodeField("wait", .time, "on the server: how long the request it took last had waited") { node in
+        node.server.map { .time(.microseconds($0.lastWait)) } ?? .none
+      },
+    ]
+    package var badge: Badge {
+      Badge(clients != nil ? "CALL" : server?.badge ?? "", tone: server?.tone ?? .plain)
     }
     package mutating func start(_ io: inout Effects<Self>) {
       clients?.start(&disk, &io)

@@ -43,12 +43,6 @@ package struct RPC: System {
       "service", \.service, .milliseconds(1)...(.seconds(60)), "how long the server takes for each event"),
     .count("opening", \.opening, 0...1_000_000, "the balance when the server is switched on"),
   ]
-  package static let fields = [
-    FieldSchema("balance", .int, "what is left of the opening balance"),
-    FieldSchema("ledger", .list(.text), "what was paid, oldest first, as order=amount"),
-    FieldSchema("keys", .list(.text), "the idempotency keys in its table, oldest first"),
-    FieldSchema("open", .int, "how many payments are applied and not answered yet"),
-  ]
   package static let metrics: [Metric<RPC>] = [
     Metric("balance", .int, "what is left at the first server") { run in
       .int(run.replicas.first?.disk?.balance ?? run.system.opening)
@@ -179,16 +173,20 @@ package struct RPC: System {
 
     init(bank: RPC, disk: Disk) { (self.bank, self.disk) = (bank, disk) }
 
-    package var inspection: Inspection {
+    package static let fields: [NodeField<Server>] = [
+      NodeField("balance", .int, "what is left of the opening balance") { .int($0.disk.balance) },
+      NodeField("ledger", .list(.text), "what was paid, oldest first, as order=amount") { node in
+        .list(node.disk.ledger.map { .text("\($0.order)=\($0.amount)") })
+      },
+      NodeField("keys", .list(.text), "the idempotency keys in its table, oldest first") { node in
+        .list(node.disk.keys.map { .text(RPC.name(ofKey: $0.key)) })
+      },
+      NodeField("open", .int, "how many payments are applied and not answered yet") { .int($0.open.count) },
+    ]
+    package var badge: Badge {
       let isDoubled = Set(disk.ledger.map(\.key)).count < disk.ledger.count
-      let badge = isDoubled ? "DUPE" : open.isEmpty ? "BANK" : "BUSY"
-      return Inspection(
-        badge: badge, tone: isDoubled ? .bad : open.isEmpty ? .plain : .waiting,
-        [
-          "balance": .int(disk.balance),
-          "ledger": .list(disk.ledger.map { .text("\($0.order)=\($0.amount)") }),
-          "keys": .list(disk.keys.map { .text(RPC.name(ofKey: $0.key)) }), "open": .int(open.count),
-        ])
+      if isDoubled { return Badge("DUPE", tone: .bad) }
+      return open.isEmpty ? Badge("BANK") : Badge("BUSY", tone: .waiting)
     }
     package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {

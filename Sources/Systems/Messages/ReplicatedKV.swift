@@ -42,12 +42,6 @@ package struct ReplicatedKV: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)), "how long the leader waits before it copies again"
     ),
   ]
-  package static let fields = [
-    FieldSchema("role", .symbol(["leader", "replica"]), "whether it takes the writes"),
-    FieldSchema("values", .list(.text), "the values that it holds"),
-    FieldSchema("log", .list(.text), "the writes it holds, oldest first"),
-    FieldSchema("acked", .int, "on the leader: how many writes of the log are acknowledged"),
-  ]
   package static let invariants = [
     Invariant<Server>("every replica's log is a beginning of the leader's, or the other way round") {
       servers in
@@ -200,16 +194,19 @@ package struct ReplicatedKV: System {
     }
     private func value(of key: String) -> String? { disk.log.last { $0.key == key }?.value }
 
-    package var inspection: Inspection {
-      Inspection(
-        badge: isLeader ? "LEAD" : "COPY", tone: isLeader ? .strong : .plain,
-        [
-          "role": .text(isLeader ? "leader" : "replica"),
-          "values": .list(disk.values),
-          "log": .list(disk.log.map { .text($0.text) }),
-          "acked": isLeader ? .int(min(safeCount, disk.log.count)) : .none,
-        ])
-    }
+    package static let fields: [NodeField<Server>] = [
+      NodeField("role", .symbol(["leader", "replica"]), "whether it takes the writes") {
+        .text($0.isLeader ? "leader" : "replica")
+      },
+      NodeField("values", .list(.text), "the values that it holds") { .list($0.disk.values) },
+      NodeField("log", .list(.text), "the writes it holds, oldest first") { node in
+        .list(node.disk.log.map { .text($0.text) })
+      },
+      NodeField("acked", .int, "on the leader: how many writes of the log are acknowledged") {
+        $0.isLeader ? .int(min($0.safeCount, $0.disk.log.count)) : .none
+      },
+    ]
+    package var badge: Badge { isLeader ? Badge("LEAD", tone: .strong) : Badge("COPY") }
     package mutating func start(_ io: inout Effects<Self>) {
       if let cutOff { io.note("cuts off \(cutOff.text), which is half written") }
       if isLeader {

@@ -50,12 +50,6 @@ package struct SWIM: System {
     .choice("order", \.order, "whom a member pings next: each once in a round, or anybody by chance"),
     .flag("refute", \.refute, "whether a member contradicts when it hears that it is suspected or dead"),
   ]
-  package static let fields = [
-    FieldSchema("suspects", .list(.node), "whom it suspects"),
-    FieldSchema("dead", .list(.node), "whom it holds for dead"),
-    FieldSchema("pings", .node, "whose answer it waits for; nil if it has the answer"),
-    FieldSchema("incarnation", .int, "how often it has contradicted a rumour about itself"),
-  ]
   package static let eventualInvariants = [
     Invariant<Member>("each member holds for dead who is down, and nobody else") { members in
       let running = Set(members.map(\.id))
@@ -213,14 +207,19 @@ package struct SWIM: System {
     }
     package mutating func keepMeasures(of last: Member) { sent = last.sent }
 
-    package var inspection: Inspection {
-      let badge = !suspects.isEmpty ? "WARY" : dead.isEmpty ? "" : "SURE"
-      return Inspection(
-        badge: badge, tone: !suspects.isEmpty ? .waiting : dead.isEmpty ? .plain : .strong,
-        [
-          "suspects": .list(suspects.map(Value.node)), "dead": .list(dead.map(Value.node)),
-          "pings": asked.map(Value.node) ?? .none, "incarnation": .int(opinions[id.index].incarnation),
-        ])
+    package static let fields: [NodeField<Member>] = [
+      NodeField("suspects", .list(.node), "whom it suspects") { .list($0.suspects.map(Value.node)) },
+      NodeField("dead", .list(.node), "whom it holds for dead") { .list($0.dead.map(Value.node)) },
+      NodeField("pings", .node, "whose answer it waits for; nil if it has the answer") {
+        $0.asked.map(Value.node) ?? .none
+      },
+      NodeField("incarnation", .int, "how often it has contradicted a rumour about itself") {
+        .int($0.opinions[$0.id.index].incarnation)
+      },
+    ]
+    package var badge: Badge {
+      guard suspects.isEmpty else { return Badge("WARY", tone: .waiting) }
+      return dead.isEmpty ? Badge() : Badge("SURE", tone: .strong)
     }
 
     package mutating func start(_ io: inout Effects<Self>) {

@@ -55,11 +55,6 @@ package struct TwoGenerals: System {
     .time("dawn", \.dawn, .seconds(1)...(.seconds(86_400)), "how long after dusk it dawns"),
     .count("nights", \.nights, 1...10_000, "how many nights there are, with a plan in each; a day takes 1s"),
   ]
-  package static let fields = [
-    FieldSchema("knows", .int, "how deep it knows of the plan: 1 is \"I know\", 2 \"I know that he knows\""),
-    FieldSchema("ladder", .text, "the same in words"),
-    FieldSchema("decision", .symbol(["attack", "wait"]), "what it does at dawn; nil before"),
-  ]
   package static let metrics: [Metric<TwoGenerals>] = [
     Metric("dawns", .int, "dawns at which both have decided") { .int($0.dawns.count) },
     Metric("alone", .int, "dawns at which one of them attacked alone") { .int($0.dawns.alone) },
@@ -185,19 +180,21 @@ extension TwoGenerals {
       if knows == 0 { return "I know nothing" }
       return (1..<max(1, knows)).reduce("I know") { $0 + ($1 % 2 == 1 ? " that he knows" : " that I know") }
     }
-    package var inspection: Inspection {
-      let (badge, tone): (String, Tone) =
-        switch disk.decision {
-        case true: ("GO", .strong)
-        case false: ("STAY", .waiting)
-        case nil: ("CAMP", .plain)
-        }
-      return Inspection(
-        badge: badge, tone: tone,
-        [
-          "knows": .int(knows), "ladder": .text(ladder),
-          "decision": disk.decision.map { .text($0 ? "attack" : "wait") } ?? .none,
-        ])
+    package static let fields: [NodeField<General>] = [
+      NodeField("knows", .int, "how deep it knows of the plan: 1 is \"I know\", 2 \"I know that he knows\"") {
+        .int($0.knows)
+      },
+      NodeField("ladder", .text, "the same in words") { .text($0.ladder) },
+      NodeField("decision", .symbol(["attack", "wait"]), "what it does at dawn; nil before") { node in
+        node.disk.decision.map { .text($0 ? "attack" : "wait") } ?? .none
+      },
+    ]
+    package var badge: Badge {
+      switch disk.decision {
+      case true: Badge("GO", tone: .strong)
+      case false: Badge("STAY", tone: .waiting)
+      case nil: Badge("CAMP")
+      }
     }
 
     package mutating func start(_ io: inout Effects<Self>) {

@@ -44,12 +44,6 @@ package struct APIGateway: System {
     .time("recs_takes", \.recsTakes, .milliseconds(1)...(.seconds(10)), "how long recs takes on average"),
     .count("recs_errors", \.recsErrors, 0...100, "the percentage of calls that recs answers with an error"),
   ]
-  package static let fields = [
-    FieldSchema("pool", .text, "the threads: r waits for recs, p for playback, and a dot is free"),
-    FieldSchema("films", .percent, "how many requests for playback succeeded in the last second"),
-    FieldSchema("circuit", .text, "the breaker for recs: closed, open or half-open"),
-    FieldSchema("busy", .int, "of a service: the calls that it works on, even if nobody waits any more"),
-  ]
   package static let metrics: [Metric<Self>] = [
     Metric("films_started", .int, "requests for playback that succeeded") { .int($0.tally(.started).total) },
     Metric("films_failed", .int, "requests for playback that failed") { .int($0.tally(.failed).total) },
@@ -197,17 +191,29 @@ extension APIGateway {
       let free = String(repeating: ".", count: max(0, settings.threads - busy))
       return String(repeating: "r", count: recs) + free + String(repeating: "p", count: busy - recs)
     }
-    package var inspection: Inspection {
-      guard let state = dependencies.first?.breaker.state else {
-        return Inspection(
-          badge: "", ["pool": .none, "films": .none, "circuit": .none, "busy": .int(workers.working)])
-      }
+    package static let fields: [NodeField<Server>] = [
+      NodeField("pool", .text, "the threads: r waits for recs, p for playback, and a dot is free") {
+        $0.dependencies.isEmpty ? .none : .text($0.signs)
+      },
+      NodeField("films", .percent, "how many requests for playback succeeded in the last second") {
+        $0.dependencies.isEmpty ? .none : $0.startedShare
+      },
+      NodeField("circuit", .text, "the breaker for recs: closed, open or half-open") { node in
+        node.dependencies.first.map { .text($0.breaker.state.rawValue) } ?? .none
+      },
+      NodeField("busy", .int, "of a service: the calls that it works on, even if nobody waits any more") {
+        $0.dependencies.isEmpty ? .int($0.workers.working) : .none
+      },
+    ]
+    package var badge: Badge {
+      guard let state = dependencies.first?.breaker.state else { return Badge() }
+      let text = state == .closed ? "" : state == .open ? "OPEN" : "TRIAL"
+      let isFailing = started.count(at: now) < requested.count(at: now)
+      return Badge(text, tone: isFailing ? .bad : state == .closed ? .plain : .waiting)
+    }
+    private var startedShare: Value {
       let all = requested.count(at: now), good = started.count(at: now)
-      let share: Value = all == 0 ? .none : .percent(ppm: good * 100 / all * 10_000)
-      let badge = state == .closed ? "" : state == .open ? "OPEN" : "TRIAL"
-      return Inspection(
-        badge: badge, tone: good < all ? .bad : state == .closed ? .plain : .waiting,
-        ["pool": .text(signs), "films": share, "circuit": .text(state.rawValue), "busy": .none])
+      return all == 0 ? .none : .percent(ppm: good * 100 / all * 10_000)
     }
 
     package mutating func start(_ io: inout Effects<Self>) {

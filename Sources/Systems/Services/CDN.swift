@@ -42,14 +42,6 @@ package struct CDN: System {
     .count("bandwidth", \.bandwidth, 5...1_000, "how many videos the origin can send in a second"),
     .time("premiere", \.premiere, .zero...(.seconds(60)), "when the series comes out"),
   ]
-  package static let fields = [
-    FieldSchema("wait", .time, "of an edge: the median wait of its last 20 viewers"),
-    FieldSchema("hits", .percent, "of an edge: how many of its last 20 viewers it served from its cache"),
-    FieldSchema("queue", .int, "of the origin: the videos that wait for its line"),
-    FieldSchema("waiting", .int, "of an edge: the viewers who wait"),
-    FieldSchema("episodes", .int, "of an edge: how many episodes it has"),
-    FieldSchema("version", .int, "of episode 1: what the origin has, or what an edge has shown last"),
-  ]
   package static let metrics: [Metric<Self>] = [
     Metric("hit_ratio", .percent, "how many of all viewers were served from a cache") { run in
       .percent(ppm: run.total(\.hits) * 100 / max(1, run.total(\.count)) * 10_000)
@@ -159,17 +151,24 @@ extension CDN {
       cache.trim(to: settings.cache)
     }
     package mutating func keepMeasures(of last: Site) { audience = last.audience }
-    package var inspection: Inspection {
-      func ofEdge(_ count: Int) -> Value { isOrigin ? .none : .int(count) }
-      let version = isOrigin ? version(of: .pilot) : shown
-      return Inspection(
-        badge: "", tone: line.count > 10 || waiting.count > 10 ? .waiting : .plain,
-        [
-          "wait": audience.medianWait, "hits": audience.recentHits,
-          "queue": isOrigin ? .int(line.count) : .none, "waiting": ofEdge(waiting.count),
-          "episodes": ofEdge(cache.episodes), "version": version.map(Value.int) ?? .none,
-        ])
-    }
+    package static let fields: [NodeField<Site>] = [
+      NodeField("wait", .time, "of an edge: the median wait of its last 20 viewers") {
+        $0.audience.medianWait
+      },
+      NodeField("hits", .percent, "of an edge: how many of its last 20 viewers it served from its cache") {
+        $0.audience.recentHits
+      },
+      NodeField("queue", .int, "of the origin: the videos that wait for its line") {
+        $0.isOrigin ? .int($0.line.count) : .none
+      },
+      NodeField("waiting", .int, "of an edge: the viewers who wait") { $0.ofEdge($0.waiting.count) },
+      NodeField("episodes", .int, "of an edge: how many episodes it has") { $0.ofEdge($0.cache.episodes) },
+      NodeField("version", .int, "of episode 1: what the origin has, or what an edge has shown last") {
+        ($0.isOrigin ? $0.version(of: .pilot) : $0.shown).map(Value.int) ?? .none
+      },
+    ]
+    package var badge: Badge { Badge(tone: line.count > 10 || waiting.count > 10 ? .waiting : .plain) }
+    private func ofEdge(_ count: Int) -> Value { isOrigin ? .none : .int(count) }
 
     package mutating func start(_ io: inout Effects<Self>) {
       guard !isOrigin else { return }

@@ -54,11 +54,6 @@ package struct Durability: System {
     .count("afr", \.afr, 1...1_000, "how many of 100 disks break in a year (annual failure rate)"),
     .count("fire", \.fire, 0...1_000_000, "a building burns once in so many years; 0: never"),
   ]
-  package static let fields = [
-    FieldSchema("disks", .int, "of a building: how many of its disks have their copy"),
-    FieldSchema("missing", .int, "of a building: how many copies it has to make anew"),
-    FieldSchema("reads", .int, "of users: how many photos they could read in the last week"),
-  ]
   package static let metrics: [Metric<Durability>] = [
     Metric("lost", .int, "how many of the 160 photos are lost for ever", god: true) { run in
       .int(photos.count - run.copies.whole.count)
@@ -251,15 +246,19 @@ extension Durability {
     /// Whether a copy is missing for much longer than a repair takes.
     fileprivate var isLate: Bool { !overdue.isEmpty && waiting + 1_000_000 < now }
 
-    package var inspection: Inspection {
-      let missing = losses.reduce(overdue.count) { $0 + $1.copies.count }
-      return Inspection(
-        badge: isUsers ? years : isInUse ? "" : "OFF",
-        [
-          "disks": isInUse ? .int(disk.count) : .none, "missing": isInUse ? .int(missing) : .none,
-          "reads": reads.map(Value.int) ?? .none,
-        ])
-    }
+    package static let fields: [NodeField<Site>] = [
+      NodeField("disks", .int, "of a building: how many of its disks have their copy") {
+        $0.isInUse ? .int($0.disk.count) : .none
+      },
+      NodeField("missing", .int, "of a building: how many copies it has to make anew") {
+        $0.isInUse ? .int($0.missingCopies) : .none
+      },
+      NodeField("reads", .int, "of users: how many photos they could read in the last week") {
+        $0.reads.map(Value.int) ?? .none
+      },
+    ]
+    package var badge: Badge { Badge(isUsers ? years : isInUse ? "" : "OFF") }
+    private var missingCopies: Int { losses.reduce(overdue.count) { $0 + $1.copies.count } }
     /// The time of the model: `2.5 y`.
     private var years: String {
       let tenths = (now * 10 + Durability.year / 2) / Durability.year

@@ -44,14 +44,6 @@ package struct FactoryFloor: System {
     .flag("resend", \.resends, "whether it keeps them until the cloud has them"),
     .time("fire_at", \.fireAt, .zero...(.seconds(3_600)), "when the first oven catches fire; 0s for never"),
   ]
-  package static let fields = [
-    FieldSchema("sends", .text, "of a sensor: its last frame"),
-    FieldSchema("ovens", .text, "of the gateway and the cloud: the last temperature of each oven"),
-    FieldSchema("rejected", .int, "of the gateway: the frames that it could not read"),
-    FieldSchema("kept", .int, "of the gateway: the readings in its buffer"),
-    FieldSchema("missing", .int, "of the cloud: the readings that it will never get"),
-    FieldSchema("version", .int, "of a sensor: its format"),
-  ]
   package static let metrics: [Metric<Self>] = [
     Metric("siren", .bool, "whether the siren sounds") { .bool($0.gateway?.sirenSince != nil) },
     Metric("alarm_delay", .time, "how long the oven has burnt without the siren", god: true) { run in
@@ -178,20 +170,29 @@ extension FactoryFloor {
       role = id == nodes.last ? .cloud : id.index == nodes.count - 2 ? .gateway : .sensor
       ovens = nodes.dropLast(2).map { _ in nil }
     }
-    package var inspection: Inspection {
-      func number(_ value: Int, of owner: Role) -> Value { role == owner ? .int(value) : .none }
-      let degrees: [String] = ovens.map { $0?.description ?? "?" }
+    package static let fields: [NodeField<Device>] = [
+      NodeField("sends", .text, "of a sensor: its last frame") { $0.frame.map(Value.text) ?? .none },
+      NodeField("ovens", .text, "of the gateway and the cloud: the last temperature of each oven") {
+        $0.role == .sensor ? .none : .text($0.ovenTexts.joined(separator: " "))
+      },
+      NodeField("rejected", .int, "of the gateway: the frames that it could not read") {
+        $0.number($0.disk.rejected, of: .gateway)
+      },
+      NodeField("kept", .int, "of the gateway: the readings in its buffer") {
+        $0.number($0.disk.kept.count, of: .gateway)
+      },
+      NodeField("missing", .int, "of the cloud: the readings that it will never get") {
+        $0.number($0.disk.missing, of: .cloud)
+      },
+      NodeField("version", .int, "of a sensor: its format") { $0.number($0.disk.version, of: .sensor) },
+    ]
+    package var badge: Badge {
       let isAlarming = isBurning || disk.sirenSince != nil
-      return Inspection(
-        badge: badge, tone: isAlarming ? .bad : isInstalling ? .waiting : .plain,
-        [
-          "sends": frame.map(Value.text) ?? .none,
-          "ovens": role == .sensor ? .none : .text(degrees.joined(separator: " ")),
-          "rejected": number(disk.rejected, of: .gateway), "kept": number(disk.kept.count, of: .gateway),
-          "missing": number(disk.missing, of: .cloud), "version": number(disk.version, of: .sensor),
-        ])
+      return Badge(badgeText, tone: isAlarming ? .bad : isInstalling ? .waiting : .plain)
     }
-    private var badge: String {
+    private func number(_ value: Int, of owner: Role) -> Value { role == owner ? .int(value) : .none }
+    private var ovenTexts: [String] { ovens.map { $0?.description ?? "?" } }
+    private var badgeText: String {
       switch role {
       case .sensor: isInstalling ? "BUSY" : isBurning ? "FIRE" : "v\(disk.version)"
       case .gateway: disk.sirenSince == nil ? settings.reads.rawValue : "SIREN"

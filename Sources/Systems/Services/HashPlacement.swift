@@ -52,12 +52,6 @@ package struct HashPlacement: System {
       "patience", \.patience, .milliseconds(10)...(.seconds(10)),
       "how long a server waits for a confirmation before it sends keys again"),
   ]
-  package static let fields = [
-    FieldSchema("keys", .int, "how many keys are on its disk"),
-    FieldSchema("leaving", .int, "how many of them belong to other servers"),
-    FieldSchema("weight", .int, "0: not on its list of servers; 2: there with double virtual nodes"),
-    FieldSchema("ring", .list(.percent), "how much of each eighth of the ring belongs to it"),
-  ]
   package static let metrics: [Metric<HashPlacement>] = [
     Metric("moved", .percent, "the keys that have moved since the last change of the list") { run in
       share(of: run.arrivals.reduce(into: KeySet()) { $0.formUnion($1.keys) }.count)
@@ -257,20 +251,27 @@ extension HashPlacement {
     /// Its keys that belong to it.
     fileprivate var found: KeySet { disk.keys.intersection(homes.keys(of: id)) }
 
-    package var inspection: Inspection {
-      let weight = disk.list[id], keys = disk.keys.count, leaving = keys - found.count
+    package static let fields: [NodeField<Server>] = [
+      NodeField("keys", .int, "how many keys are on its disk") { .int($0.disk.keys.count) },
+      NodeField("leaving", .int, "how many of them belong to other servers") { .int($0.leavingCount) },
+      NodeField("weight", .int, "0: not on its list of servers; 2: there with double virtual nodes") {
+        .int($0.disk.list[$0.id])
+      },
+      NodeField("ring", .list(.percent), "how much of each eighth of the ring belongs to it") {
+        $0.disk.list[$0.id] == 0 || $0.settings.placement == .mod ? .none : .list($0.ringShares)
+      },
+    ]
+    package var badge: Badge {
+      leavingCount > 0 ? Badge("GIVES", tone: .waiting) : Badge(disk.list[id] == 0 ? "OUT" : "")
+    }
+    private var leavingCount: Int { disk.keys.count - found.count }
+    /// In whole percents, where 0 means that nothing belongs to it.
+    private var ringShares: [Value] {
       let mine = homes.keys(of: id)
-      // In whole percents, where 0 means that nothing belongs to it.
-      let ring = HashPlacement.eighths.map { part in
+      return HashPlacement.eighths.map { part in
         let count = part.intersection(mine).count
         return Value.percent(ppm: count == 0 ? 0 : max(1, 100 * count / part.count) * 10_000)
       }
-      return Inspection(
-        badge: leaving > 0 ? "GIVES" : weight == 0 ? "OUT" : "", tone: leaving > 0 ? .waiting : .plain,
-        [
-          "keys": .int(keys), "leaving": .int(leaving), "weight": .int(weight),
-          "ring": weight == 0 || settings.placement == .mod ? .none : .list(ring),
-        ])
     }
 
     package mutating func start(_ io: inout Effects<Self>) { check(&io) }

@@ -44,11 +44,6 @@ package struct MapReduce: System {
     .choice("output", \.output, "whether a finished part replaces an earlier one, or is added to the index"),
     .choice("spread", \.spread, "what decides which reduce task gets a word"),
   ]
-  package static let fields = [
-    FieldSchema("task", .text, "of a worker: what it works on"),
-    FieldSchema("kept", .int, "of a worker: how many map tasks have their counts on its disk"),
-    FieldSchema("words", .int, "of the index: how many words it has counted"),
-  ]
   package static let metrics: [Metric<MapReduce>] = [
     Metric("job_time", .time, "how long it took until the index was complete; nil before that") {
       $0.index?.completed.map { .time($0 - .zero) } ?? .none
@@ -196,15 +191,21 @@ extension MapReduce {
     private var indexID: NodeID { nodes[nodes.count - 1] }
     private var isWorker: Bool { id.index < nodes.count - 2 }
 
-    package var inspection: Inspection {
-      let name = task?.description, isIndex = id == indexID
-      let badge = isIndex && disk.index.completed != nil ? "DONE" : name ?? ""
-      return Inspection(
-        badge: badge, tone: isIndex ? .strong : .plain,
-        [
-          "task": name.map(Value.text) ?? .none, "kept": isWorker ? .int(kept.count) : .none,
-          "words": isIndex ? .int(disk.index.counted) : .none,
-        ])
+    package static let fields: [NodeField<Computer>] = [
+      NodeField("task", .text, "of a worker: what it works on") { node in
+        node.task.map { .text($0.description) } ?? .none
+      },
+      NodeField("kept", .int, "of a worker: how many map tasks have their counts on its disk") {
+        $0.isWorker ? .int($0.kept.count) : .none
+      },
+      NodeField("words", .int, "of the index: how many words it has counted") {
+        $0.id == $0.indexID ? .int($0.disk.index.counted) : .none
+      },
+    ]
+    package var badge: Badge {
+      let isIndex = id == indexID
+      let text = isIndex && disk.index.completed != nil ? "DONE" : task?.description ?? ""
+      return Badge(text, tone: isIndex ? .strong : .plain)
     }
     package mutating func keepMeasures(of last: Computer) { log = last.log.map(\.afterCrash) }
 

@@ -45,12 +45,6 @@ package struct Microservices: System {
       "timeout", \.timeout, .milliseconds(1)...(.seconds(10)), "how long a web server waits for one answer"),
     .choice("design", \.design, "whether the parts are one program, or services on computers of their own"),
   ]
-  package static let fields = [
-    FieldSchema(
-      "pages", .list(.percent), "of a web server: how much of their pages its last visitors got, up to 24"),
-    FieldSchema("got", .symbol(outcomes), "of a web server: what its last visitor got"),
-    FieldSchema("answers", .int, "of the other services: how many requests it has answered since its start"),
-  ]
   private static let outcomes = Outcome.allCases.map(\.rawValue)
   package static let metrics: [Metric<Microservices>] = [
     Metric("served", .percent, "the share of visitors who got a page, full or degraded") {
@@ -197,16 +191,21 @@ package struct Microservices: System {
       (self.service, self.dbs, self.recs, self.settings) = (service, dbs, recs, settings)
     }
 
-    package var inspection: Inspection {
-      let isWeb = service == .web
+    package static let fields: [NodeField<Instance>] = [
+      NodeField(
+        "pages", .list(.percent), "of a web server: how much of their pages its last visitors got, up to 24"
+      ) { $0.service == .web ? $0.lastPages : .none },
+      NodeField("got", .symbol(outcomes), "of a web server: what its last visitor got") { node in
+        node.visits.last.map { .text($0.rawValue) } ?? .none
+      },
+      NodeField("answers", .int, "of the other services: how many requests it has answered since its start") {
+        $0.service == .web || $0.service == nil ? .none : .int($0.answers)
+      },
+    ]
+    package var badge: Badge { Badge(tone: service == .web && visits.last == .failed ? .bad : .plain) }
+    private var lastPages: Value {
       let pages = visits.outcomes.suffix(30).compactMap(\.self).suffix(24)
-      return Inspection(
-        badge: "", tone: isWeb && visits.last == .failed ? .bad : .plain,
-        [
-          "pages": isWeb && !pages.isEmpty ? .list(pages.map { .percent(ppm: $0.completeness) }) : .none,
-          "got": visits.last.map { .text($0.rawValue) } ?? .none,
-          "answers": isWeb || service == nil ? .none : .int(answers),
-        ])
+      return pages.isEmpty ? .none : .list(pages.map { .percent(ppm: $0.completeness) })
     }
     /// The visits as a crash ends them: whoever waits for a page gets nothing.
     fileprivate var visitsAfterCrash: Visits {

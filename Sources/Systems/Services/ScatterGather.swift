@@ -54,11 +54,6 @@ package struct ScatterGather: System {
     .count("slow_once_in", \.slowOnceIn, 0...1_000, "one in so many answers takes 200 ms; 0: none"),
     .flag("dedupe", \.dedupe, "whether merge drops a second answer of a part"),
   ]
-  package static let fields = [
-    FieldSchema("pages", .int, "of an index server: how many pages it has"),
-    FieldSchema("open", .int, "the searches that it has not finished"),
-    FieldSchema("waits_for", .list(.node), "at merge: whose answers the oldest search still needs"),
-  ]
   package static let metrics: [Metric<ScatterGather>] = [
     Metric("searches", .int, "how many searches the other numbers are about: the last 200 at most") {
       .int($0.log.count)
@@ -213,16 +208,21 @@ extension ScatterGather {
     }
 
     var open: Int { jobs.count + gathered.count + (front?.open.count ?? 0) }
-    package var inspection: Inspection {
+    package static let fields: [NodeField<Computer>] = [
+      NodeField("pages", .int, "of an index server: how many pages it has") {
+        $0.role == nil ? .int($0.pageCount) : .none
+      },
+      NodeField("open", .int, "the searches that it has not finished") { .int($0.open) },
+      NodeField("waits_for", .list(.node), "at merge: whose answers the oldest search still needs") {
+        $0.role == .aggregator ? .list($0.missing.map(Value.node)) : .none
+      },
+    ]
+    package var badge: Badge {
       let isUsed = role != nil || !index.isEmpty, isSlow = jobs.contains(where: \.isSlow)
-      let badge = !isUsed ? "OFF" : isSlow ? "SLOW" : !jobs.isEmpty ? "BUSY" : gathered.isEmpty ? "" : "WAITS"
-      return Inspection(
-        badge: badge, tone: isSlow ? .bad : jobs.isEmpty && gathered.isEmpty ? .plain : .waiting,
-        [
-          "pages": role == nil ? .int(index.reduce(0) { $0 + $1.pages }) : .none, "open": .int(open),
-          "waits_for": role == .aggregator ? .list(missing.map(Value.node)) : .none,
-        ])
+      let text = !isUsed ? "OFF" : isSlow ? "SLOW" : !jobs.isEmpty ? "BUSY" : gathered.isEmpty ? "" : "WAITS"
+      return Badge(text, tone: isSlow ? .bad : jobs.isEmpty && gathered.isEmpty ? .plain : .waiting)
     }
+    private var pageCount: Int { index.reduce(0) { $0 + $1.pages } }
     private var missing: [NodeID] {
       (gathered.first?.missing ?? []).compactMap { settings.holders(of: $0, in: nodes).first }
     }

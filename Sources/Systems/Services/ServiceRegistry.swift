@@ -47,13 +47,6 @@ package struct ServiceRegistry: System {
   ]
   private static let periods = Duration.milliseconds(200)...Duration.seconds(30)
   private static let waits = Duration.zero...Duration.seconds(40)
-  package static let fields = [
-    FieldSchema("pages", .list(.percent), "of the gateway: whether its last 20 visitors got their pages"),
-    FieldSchema("copy", .list(.int), "of the gateway: its copy of the list, which its badge shows too"),
-    FieldSchema("list", .list(.int), "of the registry: the numbers of the listed instances"),
-    FieldSchema("silent", .list(.int), "of the registry: the seconds since it heard each listed instance"),
-    FieldSchema("answers", .int, "of an instance: how many requests it has answered since it booted"),
-  ]
   package static let metrics: [Metric<ServiceRegistry>] = [
     Metric("failed", .int, "how many visitors got an error from the gateway") {
       .int($0.gateway?.outcomes.failed ?? 0)
@@ -170,19 +163,27 @@ package struct ServiceRegistry: System {
 
     /// The version that is installed.
     package var disk: Int { instance?.version ?? 1 }
-    package var inspection: Inspection {
-      let badge: String? = gateway?.badge ?? instance?.badge
-      let isPreserving = registry?.isPreserving == true
-      return Inspection(
-        badge: isPreserving ? "KEEP" : badge ?? "",
-        tone: isPreserving || instance?.isServing == false ? .waiting : .plain,
-        [
-          "pages": gateway?.outcomes.strip ?? .none,
-          "copy": Self.numbers(gateway?.list.map(\.index)),
-          "list": Self.numbers(registry?.list.map(\.index)),
-          "silent": Self.numbers(registry?.silences),
-          "answers": instance.map { Value.int($0.answers) } ?? .none,
-        ])
+    package static let fields: [NodeField<Party>] = [
+      NodeField("pages", .list(.percent), "of the gateway: whether its last 20 visitors got their pages") {
+        $0.gateway?.outcomes.strip ?? .none
+      },
+      NodeField("copy", .list(.int), "of the gateway: its copy of the list, which its badge shows too") {
+        Self.numbers($0.gateway?.list.map(\.index))
+      },
+      NodeField("list", .list(.int), "of the registry: the numbers of the listed instances") {
+        Self.numbers($0.registry?.list.map(\.index))
+      },
+      NodeField("silent", .list(.int), "of the registry: the seconds since it heard each listed instance") {
+        Self.numbers($0.registry?.silences)
+      },
+      NodeField(
+        "answers", .int, "of an instance: how many requests it has answered since it booted"
+      ) { node in node.instance.map { Value.int($0.answers) } ?? .none },
+    ]
+    package var badge: Badge {
+      if registry?.isPreserving == true { return Badge("KEEP", tone: .waiting) }
+      let text: String? = gateway?.badge ?? instance?.badge
+      return Badge(text ?? "", tone: instance?.isServing == false ? .waiting : .plain)
     }
     private static func numbers(_ numbers: [Int]?) -> Value {
       numbers.map { Value.list($0.map(Value.int)) } ?? .none

@@ -39,11 +39,6 @@ package struct SharedPool: System {
     .count("burst", \.burst, 0...10_000, "how many jobs films sends at noon"),
     .time("patience", \.patience, .seconds(1)...(.seconds(86_400)), "how long a tenant waits for an answer"),
   ]
-  package static let fields = [
-    FieldSchema("p99", .time, "of a tenant: how long 99 of 100 requests took at most, in the last 5 s"),
-    FieldSchema("waiting", .int, "of a tenant: requests without an answer; of the pool: those in its queues"),
-    FieldSchema("work", .text, "of the pool: for whom each server works, by the first letter"),
-  ]
   package static let metrics: [Metric<SharedPool>] = [
     Metric("shop_worst", .time, "the largest p99 that the shop has had") {
       .time(.microseconds($0.tenant(0)?.worst ?? 0))
@@ -160,15 +155,18 @@ extension SharedPool {
     }
     /// How many requests it has sent. It is on disk, so that a late answer never matches a newer request.
     package var disk: Int { tenant?.requests.count ?? 0 }
-    package var inspection: Inspection {
-      Inspection(
-        badge: pool == nil ? "" : "\(SharedPool.hour(at: now)):00",
-        [
-          "p99": (tenant?.users.slowest).map { .time(.microseconds($0)) } ?? .none,
-          "waiting": .int(pool?.waiting ?? tenant?.requests.waiting ?? 0),
-          "work": pool.map { .text($0.signs(of: settings.servers)) } ?? .none,
-        ])
-    }
+    package static let fields: [NodeField<Party>] = [
+      NodeField(
+        "p99", .time, "of a tenant: how long 99 of 100 requests took at most, in the last 5 s"
+      ) { node in (node.tenant?.users.slowest).map { .time(.microseconds($0)) } ?? .none },
+      NodeField(
+        "waiting", .int, "of a tenant: requests without an answer; of the pool: those in its queues"
+      ) { .int($0.pool?.waiting ?? $0.tenant?.requests.waiting ?? 0) },
+      NodeField("work", .text, "of the pool: for whom each server works, by the first letter") { node in
+        node.pool.map { .text($0.signs(of: node.settings.servers)) } ?? .none
+      },
+    ]
+    package var badge: Badge { Badge(pool == nil ? "" : "\(SharedPool.hour(at: now)):00") }
     package mutating func keepMeasures(of last: Party) {
       if let last = last.tenant { tenant?.keepMeasures(of: last) }
     }

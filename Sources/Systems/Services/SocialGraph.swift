@@ -44,10 +44,6 @@ package struct SocialGraph: System {
     .count("rate", \.rate, 1...1_000, "how many timelines are opened in a second"),
     .count("posts", \.posts, 1...1_000, "how many posts are written in a second"),
   ]
-  package static let fields = [
-    FieldSchema("users", .int, "how many users have their posts here"),
-    FieldSchema("load", .int, "timelines that it helped with in the last second, and copies that it stored"),
-  ]
   package static let metrics: [Metric<SocialGraph>] = [
     Metric("asked", .number, "how many servers a timeline needs, on average over the last ones") { run in
       let asked = run.timelines.map(\.servers)
@@ -213,9 +209,12 @@ extension SocialGraph {
     private mutating func findUsers() {
       users = (0..<Following.users).filter { settings.home(of: $0, among: nodes) == id }
     }
-    package var inspection: Inspection {
-      Inspection(badge: "", ["users": .int(users.count), "load": .int(load)])
-    }
+    package static let fields: [NodeField<Server>] = [
+      NodeField("users", .int, "how many users have their posts here") { .int($0.users.count) },
+      NodeField("load", .int, "timelines that it helped with in the last second, and copies that it stored") {
+        .int($0.load)
+      },
+    ]
 
     package mutating func start(_ io: inout Effects<Self>) {
       // In each town at another moment.

@@ -59,13 +59,6 @@ package struct StreamingService: System, Equatable {
     .choice("settings", \.expiry, "what api does with settings that it could not renew"),
   ]
   private static let verdicts = ValueType.symbol(Verdict.allCases.map(\.rawValue))
-  package static let fields = [
-    FieldSchema("films", .list(.percent), "of api: whether the films of its last 20 viewers started"),
-    FieldSchema("errors", .int, "of api: how many viewers got an error instead of a film"),
-    FieldSchema("answers", .int, "of a service: how many requests it has answered since its start"),
-    FieldSchema("tests", .node, "of the monkey: the target of its last experiment"),
-    FieldSchema("result", verdicts, "of the monkey: what became of the hypothesis in that experiment"),
-  ]
   package static let metrics: [Metric<StreamingService>] = [
     Metric("failed", .int, "how many viewers got an error instead of a film") {
       .int($0.outcomes?.failed ?? 0)
@@ -157,19 +150,28 @@ package struct StreamingService: System, Equatable {
     var answers = 0
 
     package var disk: Orders { monkey?.orders ?? Orders() }
-    package var inspection: Inspection {
-      let last = monkey?.experiments.last
-      let isBad = front?.outcomes.recent.last == false || last?.verdict == .refuted
-      return Inspection(
-        badge: "", tone: isBad ? .bad : .plain,
-        [
-          "films": front?.outcomes.strip ?? .none,
-          "errors": front.map { Value.int($0.outcomes.failed) } ?? .none,
-          "answers": StreamingService.services.contains(id) ? .int(answers) : .none,
-          "tests": last.map { Value.node($0.victim) } ?? .none,
-          "result": last.map { Value.text($0.verdict.rawValue) } ?? .none,
-        ])
+    package static let fields: [NodeField<Party>] = [
+      NodeField("films", .list(.percent), "of api: whether the films of its last 20 viewers started") {
+        $0.front?.outcomes.strip ?? .none
+      },
+      NodeField("errors", .int, "of api: how many viewers got an error instead of a film") { node in
+        node.front.map { Value.int($0.outcomes.failed) } ?? .none
+      },
+      NodeField("answers", .int, "of a service: how many requests it has answered since its start") {
+        StreamingService.services.contains($0.id) ? .int($0.answers) : .none
+      },
+      NodeField("tests", .node, "of the monkey: the target of its last experiment") { node in
+        node.lastExperiment.map { Value.node($0.victim) } ?? .none
+      },
+      NodeField(
+        "result", verdicts, "of the monkey: what became of the hypothesis in that experiment"
+      ) { node in node.lastExperiment.map { Value.text($0.verdict.rawValue) } ?? .none },
+    ]
+    package var badge: Badge {
+      let isBad = front?.outcomes.recent.last == false || lastExperiment?.verdict == .refuted
+      return Badge(tone: isBad ? .bad : .plain)
     }
+    private var lastExperiment: Experiment? { monkey?.experiments.last }
     package mutating func keepMeasures(of last: Party) {
       if let last = last.front { front?.keepMeasures(of: last) }
       if let last = last.monkey { monkey?.keepMeasures(of: last) }

@@ -67,11 +67,6 @@ package struct WebTiers: System {
       "queue_cap", \.queueCap, 0...100_000, "how many may wait at a server; more are turned away; 0: any"),
     .time("patience", \.patience, .seconds(1)...(.seconds(86_400)), "how long a user waits for a page"),
   ]
-  package static let fields = [
-    FieldSchema("busy", .percent, "of a server: how much of the last second its workers were busy"),
-    FieldSchema("queue", .int, "of a server: how many requests wait there"),
-    FieldSchema("answers", .int, "how many requests it answered in the last second; at users: pages"),
-  ]
   package static let metrics: [Metric<WebTiers>] = [
     Metric("pages", .int, "pages that users got in a second, on average over the last 5 s") {
       .int($0.users?.pages ?? 0)
@@ -198,16 +193,21 @@ extension WebTiers {
     /// How many requests it has passed on. It is on disk, so that a late answer never matches a newer
     /// request.
     package var disk: Int { dealer.count }
-    package var inspection: Inspection {
-      let isServer = tier == .web || tier == .databases
-      return Inspection(
-        badge: tier == nil ? "OFF" : isFull ? "FULL" : "", tone: isFull ? .bad : .plain,
-        [
-          "busy": isServer ? station.busy.map { .percent(ppm: $0 * 10_000) } ?? .none : .none,
-          "queue": isServer ? .int(station.waiting) : .none,
-          "answers": isServer ? .int(station.answers) : users.map { .int($0.last) } ?? .none,
-        ])
+    package static let fields: [NodeField<Computer>] = [
+      NodeField("busy", .percent, "of a server: how much of the last second its workers were busy") { node in
+        node.isServer ? node.station.busy.map { .percent(ppm: $0 * 10_000) } ?? .none : .none
+      },
+      NodeField("queue", .int, "of a server: how many requests wait there") {
+        $0.isServer ? .int($0.station.waiting) : .none
+      },
+      NodeField(
+        "answers", .int, "how many requests it answered in the last second; at users: pages"
+      ) { node in node.isServer ? .int(node.station.answers) : node.users.map { .int($0.last) } ?? .none },
+    ]
+    package var badge: Badge {
+      Badge(tier == nil ? "OFF" : isFull ? "FULL" : "", tone: isFull ? .bad : .plain)
     }
+    private var isServer: Bool { tier == .web || tier == .databases }
     /// Whether a request that comes now has to wait for half a second or longer.
     private var isFull: Bool { Int64(station.waiting) * work >= 500_000 * Int64(workers) }
     var areUsersAccountedFor: Bool { users.map { $0.all == $0.over + dealer.waiting } ?? true }

@@ -40,19 +40,6 @@ package struct CristianNTP: System {
     .time("turnaround", \.turnaround, .zero...(.seconds(10)), "how long s takes to answer"),
     .choice("lease_by", \.leaseBy, "the clock by which a lease ends: one that is set, or one that never is"),
   ]
-  package static let fields = [
-    FieldSchema("role", .symbol(["server", "client"]), "whether it gives the time or takes it"),
-    FieldSchema(
-      "offset", .time, "how far it took s to be ahead of it, after the last answer that counted"),
-    FieldSchema("delay", .time, "how long the ways there and back of that answer took together"),
-    FieldSchema("bound", .time, "half of that: the most by which the offset may be off"),
-    FieldSchema("t1", .time, "when it asked, by its own clock"),
-    FieldSchema("t2", .time, "when s got that, by the clock of s"),
-    FieldSchema("t3", .time, "when s answered, by the clock of s"),
-    FieldSchema("t4", .time, "when it got the answer, by its own clock"),
-    FieldSchema("missed", .int, "questions without an answer since the last answer"),
-    FieldSchema("leases", .int, "how many leases it holds"),
-  ]
   package static let invariants = [
     Invariant<Peer>("no lease ends before its time is over") { peers in
       peers.allSatisfy { !$0.hasEndedEarly }
@@ -130,19 +117,30 @@ package struct CristianNTP: System {
     init(server: NodeID?, settings: CristianNTP) { (self.server, self.settings) = (server, settings) }
     fileprivate var isServer: Bool { server == nil }
 
-    package var inspection: Inspection {
-      func time(_ instant: Instant?) -> Value { instant.map { .time($0 - .zero) } ?? .none }
-      return Inspection(
-        badge: isServer ? "SERV" : "", tone: .plain,
-        [
-          "role": .text(isServer ? "server" : "client"),
-          "offset": latest == nil ? .none : .time(offset),
-          "delay": latest.map { .time($0.delay) } ?? .none,
-          "bound": latest.map { .time($0.delay / 2) } ?? .none,
-          "t1": time(latest?.t1), "t2": time(latest?.t2), "t3": time(latest?.t3), "t4": time(latest?.t4),
-          "missed": isServer ? .none : .int(missed), "leases": .int(leases.count),
-        ])
-    }
+    package static let fields: [NodeField<Peer>] = [
+      NodeField("role", .symbol(["server", "client"]), "whether it gives the time or takes it") {
+        .text($0.isServer ? "server" : "client")
+      },
+      NodeField("offset", .time, "how far it took s to be ahead of it, after the last answer that counted") {
+        $0.latest == nil ? .none : .time($0.offset)
+      },
+      NodeField("delay", .time, "how long the ways there and back of that answer took together") { node in
+        node.latest.map { .time($0.delay) } ?? .none
+      },
+      NodeField("bound", .time, "half of that: the most by which the offset may be off") { node in
+        node.latest.map { .time($0.delay / 2) } ?? .none
+      },
+      NodeField("t1", .time, "when it asked, by its own clock") { time($0.latest?.t1) },
+      NodeField("t2", .time, "when s got that, by the clock of s") { time($0.latest?.t2) },
+      NodeField("t3", .time, "when s answered, by the clock of s") { time($0.latest?.t3) },
+      NodeField("t4", .time, "when it got the answer, by its own clock") { time($0.latest?.t4) },
+      NodeField("missed", .int, "questions without an answer since the last answer") {
+        $0.isServer ? .none : .int($0.missed)
+      },
+      NodeField("leases", .int, "how many leases it holds") { .int($0.leases.count) },
+    ]
+    package var badge: Badge { Badge(isServer ? "SERV" : "") }
+    private static func time(_ instant: Instant?) -> Value { instant.map { .time($0 - .zero) } ?? .none }
     package mutating func start(_ io: inout Effects<Self>) {
       if !isServer { io.setTimer(.poll, after: min(settings.poll, .seconds(1))) }
     }

@@ -44,12 +44,6 @@ package struct GossipTrio: System {
       "retry", \.retry, .milliseconds(100)...(.seconds(60)),
       "how long a node waits before it asks again those for whom it waits"),
   ]
-  package static let fields = [
-    FieldSchema("counter", .int, "its own Lamport counter, whose times its messages carry"),
-    FieldSchema(
-      "state", .symbol(["idle", "waiting", "inside"]), "what it has to do with the critical section"),
-    FieldSchema("queue", .list(.any), "the requests it knows of, each a time and a node, oldest first"),
-  ]
   package static let invariants = [
     Invariant<Member>("at most one node is in the critical section") { members in
       members.count(where: \.mutex.isInside) <= 1
@@ -140,17 +134,20 @@ package struct GossipTrio: System {
     }
     private var talks: Bool { mutex.id.index < trio.talkers && !peers.isEmpty }
 
-    package var inspection: Inspection {
-      let (state, badge, tone): (String, String, Tone) =
-        mutex.isInside
-        ? ("inside", "IN", .strong)
-        : mutex.own != nil ? ("waiting", "WAIT", .waiting) : ("idle", talks ? "TALK" : "QUIET", .plain)
-      return Inspection(
-        badge: badge, tone: tone,
-        [
-          "counter": .int(disk.time), "state": .text(state),
-          "queue": .list(mutex.queue.map { .list([.int($0.time), .node($0.node)]) }),
-        ])
+    package static let fields: [NodeField<Member>] = [
+      NodeField("counter", .int, "its own Lamport counter, whose times its messages carry") {
+        .int($0.disk.time)
+      },
+      NodeField(
+        "state", .symbol(["idle", "waiting", "inside"]), "what it has to do with the critical section"
+      ) { .text($0.mutex.isInside ? "inside" : $0.mutex.own != nil ? "waiting" : "idle") },
+      NodeField(
+        "queue", .list(.any), "the requests it knows of, each a time and a node, oldest first"
+      ) { node in .list(node.mutex.queue.map { .list([.int($0.time), .node($0.node)]) }) },
+    ]
+    package var badge: Badge {
+      if mutex.isInside { return Badge("IN", tone: .strong) }
+      return mutex.own != nil ? Badge("WAIT", tone: .waiting) : Badge(talks ? "TALK" : "QUIET")
     }
 
     // MARK: Handlers

@@ -35,12 +35,6 @@ package struct LWWRegister: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)), "how long a replica waits before it copies again"
     ),
   ]
-  package static let fields = [
-    FieldSchema("title", .text, "the value of the key title here"),
-    FieldSchema("stamp", .text, "the stamp of that value: a time or a version, and who wrote it"),
-    FieldSchema("held", .list(.text), "all values that it holds"),
-    FieldSchema("overruled", .int, "writes that it took and dropped for a value that it held already"),
-  ]
   package static let invariants = [
     Invariant<Register>("no write loses to a value that its replica held already") { registers in
       registers.allSatisfy { $0.overruled == 0 }
@@ -111,15 +105,21 @@ package struct LWWRegister: System {
     }
     private func version(of key: String) -> Version? { disk.versions.first { $0.key == key } }
 
-    package var inspection: Inspection {
-      let title = version(of: "title")
-      return Inspection(
-        badge: "",
-        [
-          "title": title.map { .text($0.value) } ?? .none, "stamp": title.map(stampValue) ?? .none,
-          "held": .list(disk.versions.map { .text($0.description) }), "overruled": .int(overruled),
-        ])
-    }
+    package static let fields: [NodeField<Register>] = [
+      NodeField("title", .text, "the value of the key title here") { node in
+        node.title.map { .text($0.value) } ?? .none
+      },
+      NodeField("stamp", .text, "the stamp of that value: a time or a version, and who wrote it") {
+        $0.title.map($0.stampValue) ?? .none
+      },
+      NodeField("held", .list(.text), "all values that it holds") { node in
+        .list(node.disk.versions.map { .text($0.description) })
+      },
+      NodeField("overruled", .int, "writes that it took and dropped for a value that it held already") {
+        .int($0.overruled)
+      },
+    ]
+    private var title: Version? { version(of: "title") }
     private func stampValue(_ version: Version) -> Value {
       .list([.text(settings.text(version.stamp)), .node(version.node)])
     }

@@ -37,10 +37,6 @@ package struct TokenBank: System {
       "every", \.every, .milliseconds(50)...(.seconds(60)),
       "how often such a branch sends coins, half as long up to half as long again"),
   ]
-  package static let fields = [
-    FieldSchema("coins", .int, "the coins that this branch holds"),
-    FieldSchema("counting", .int, "how many audits wait for a marker or an answer here"),
-  ]
   package static let tables = [
     Table<Self>(
       "audits", "The audits, each with what it has counted so far.",
@@ -168,11 +164,13 @@ package struct TokenBank: System {
     fileprivate var counting: Int {
       recordings.count { !$0.open.isEmpty } + disk.audits.count { !$0.isComplete }
     }
-    package var inspection: Inspection {
-      Inspection(
-        badge: counting > 0 ? "COUNTS" : "", tone: counting > 0 ? .waiting : .plain,
-        ["coins": .int(disk.coins), "counting": .int(counting)])
-    }
+    package static let fields: [NodeField<Branch>] = [
+      NodeField("coins", .int, "the coins that this branch holds") { .int($0.disk.coins) },
+      NodeField("counting", .int, "how many audits wait for a marker or an answer here") {
+        .int($0.counting)
+      },
+    ]
+    package var badge: Badge { counting > 0 ? Badge("COUNTS", tone: .waiting) : Badge() }
 
     package mutating func start(_ io: inout Effects<Self>) { payOn(&io) }
     package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {

@@ -32,14 +32,6 @@ package struct TrueTime: System {
     .count("drift", \.drift, 0...100_000, "by how many microseconds epsilon grows in a second"),
     .time("sync", \.sync, .milliseconds(10)...(.seconds(3_600)), "the time between two syncs"),
   ]
-  package static let fields = [
-    FieldSchema("interval", .text, "TT.now() of a shard when it last stamped, in ms"),
-    FieldSchema("epsilon", .time, "half the width of TT.now() at the last event"),
-    FieldSchema("waiting", .int, "transactions whose stamp may not have passed yet, or whose key is locked"),
-    FieldSchema("done", .int, "transactions that are committed, or answered"),
-    FieldSchema(
-      "stamps", .list(.text), "on c: the stamps that it was told, in order; on a shard: its last; in ms"),
-  ]
   package static let invariants = [
     Invariant<SpannerServer>("what begins after another has returned has the larger stamp") { stations in
       stations.allSatisfy { $0.disk.notebook.broken.isEmpty }
@@ -244,20 +236,31 @@ extension TrueTime {
     }
     private var isUser: Bool { id == nodes.first }
 
-    package var inspection: Inspection {
+    package static let fields: [NodeField<SpannerServer>] = [
+      NodeField("interval", .text, "TT.now() of a shard when it last stamped, in ms") { node in
+        node.interval.map { .text("\(tenths($0.earliest))..\(tenths($0.latest))") } ?? .none
+      },
+      NodeField("epsilon", .time, "half the width of TT.now() at the last event") {
+        $0.isUser ? .none : .time($0.epsilonNow)
+      },
+      NodeField("waiting", .int, "transactions whose stamp may not have passed yet, or whose key is locked") {
+        .int($0.isUser ? $0.disk.notebook.open.count : $0.jobs.count)
+      },
+      NodeField("done", .int, "transactions that are committed, or answered") {
+        .int($0.isUser ? $0.disk.notebook.returned.count : $0.disk.log.count)
+      },
+      NodeField(
+        "stamps", .list(.text), "on c: the stamps that it was told, in order; on a shard: its last; in ms"
+      ) { node in .list(node.lastStamps.map { .text(tenths($0)) }) },
+    ]
+    package var badge: Badge {
       let isBusy = !jobs.isEmpty
-      let given = disk.log.map(\.stamp).suffix(4) + jobs.compactMap(\.stamp)
-      let stamps = isUser ? disk.notebook.returned.suffix(4).map(\.stamp) : Array(given.suffix(4))
-      return Inspection(
-        badge: isUser ? "USER" : isBusy ? "WAIT" : "SHARD", tone: isBusy ? .waiting : .plain,
-        [
-          "interval": interval.map { .text("\(tenths($0.earliest))..\(tenths($0.latest))") }
-            ?? .none,
-          "epsilon": isUser ? .none : .time(epsilonNow),
-          "waiting": .int(isUser ? disk.notebook.open.count : jobs.count),
-          "done": .int(isUser ? disk.notebook.returned.count : disk.log.count),
-          "stamps": .list(stamps.map { .text(tenths($0)) }),
-        ])
+      return Badge(isUser ? "USER" : isBusy ? "WAIT" : "SHARD", tone: isBusy ? .waiting : .plain)
+    }
+    private var lastStamps: [Instant] {
+      if isUser { return disk.notebook.returned.suffix(4).map(\.stamp) }
+      let given: [Instant] = disk.log.suffix(4).map(\.stamp) + jobs.compactMap(\.stamp)
+      return Array(given.suffix(4))
     }
 
     package mutating func start(_ io: inout Effects<Self>) {

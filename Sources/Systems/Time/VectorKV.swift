@@ -41,12 +41,6 @@ package struct VectorKV: System {
       "sync", \.sync, .milliseconds(100)...(.seconds(60)),
       "how long a replica waits before it sends again what another has not confirmed"),
   ]
-  package static let fields = [
-    FieldSchema(
-      "value", .text, "what it holds of the key that changed here last, with its vector or its stamp"),
-    FieldSchema("beside", .text, "the values that are kept beside it"),
-    FieldSchema("keys", .int, "how many keys it holds"),
-  ]
   package static let tables: [Table<VectorKV>] = [
     Table(
       "siblings", "every value that a replica keeps beside another of the same key",
@@ -284,16 +278,21 @@ extension VectorKV {
     }
     private var peers: [NodeID] { nodes.filter { $0 != id } }
 
-    package var inspection: Inspection {
+    package static let fields: [NodeField<Server>] = [
+      NodeField(
+        "value", .text, "what it holds of the key that changed here last, with its vector or its stamp"
+      ) { node in node.changedVersions.first.map { .text($0.text(node.settings.rule)) } ?? .none },
+      NodeField("beside", .text, "the values that are kept beside it") { $0.otherValues },
+      NodeField("keys", .int, "how many keys it holds") { .int($0.disk.items.count) },
+    ]
+    package var badge: Badge {
       let isSplit = disk.items.contains { $0.versions.count > 1 }
-      let values = disk.versions(of: disk.changedKey).map { $0.text(settings.rule) }
-      return Inspection(
-        badge: isSplit ? "BOTH" : disk.items.isEmpty ? "NONE" : "ONE", tone: isSplit ? .waiting : .plain,
-        [
-          "value": values.first.map(Value.text) ?? .none,
-          "beside": values.count > 1 ? .text(values.dropFirst().joined(separator: ", ")) : .none,
-          "keys": .int(disk.items.count),
-        ])
+      return Badge(isSplit ? "BOTH" : disk.items.isEmpty ? "NONE" : "ONE", tone: isSplit ? .waiting : .plain)
+    }
+    private var changedVersions: [Version] { disk.versions(of: disk.changedKey) }
+    private var otherValues: Value {
+      let others = changedVersions.dropFirst().map { $0.text(settings.rule) }
+      return others.isEmpty ? .none : .text(others.joined(separator: ", "))
     }
 
     package mutating func start(_ io: inout Effects<Self>) { copyAgain(&io) }

@@ -42,13 +42,6 @@ package struct ByzantineGenerals: System {
     .flag("signed", \.isSigned, "whether a word needs the chief's signature"),
     .nodes("generals", \.generals, 3...4, "how many generals there are, with the chief"),
   ]
-  package static let fields = [
-    FieldSchema("heard", .text, "a letter from each other general: A attack, R retreat, X forged, ? nothing"),
-    FieldSchema("does", .text, "of a loyal general: attack or retreat, once it has decided"),
-    FieldSchema("caught", .node, "whom the signatures have shown to be a traitor in this battle"),
-    FieldSchema("loyal", .bool, "whether it keeps to the rules in this battle"),
-    FieldSchema("tricks", .int, "in how many different ways it has lied in the battles that are over"),
-  ]
   package static let metrics = [
     Metric<Self>("betrayed", .bool, "whether one loyal general attacks while another retreats", god: true) {
       .bool(!agree($0.replicas.compactMap(\.process)))
@@ -142,16 +135,22 @@ package struct ByzantineGenerals: System {
     private var isLoyal: Bool { (battle == 0 ? settings : rules).isLoyal(id) }
     private var others: [NodeID] { nodes.filter { $0 != id } }
 
-    package var inspection: Inspection {
-      let heard = others.map(letter).joined(separator: " ")
-      let does: Value = decision.map { .text($0.rawValue) } ?? .none
-      return Inspection(
-        badge: isLoyal ? "" : "LIAR", tone: isLoyal ? .plain : .bad,
-        [
-          "heard": isChief ? .none : .text(heard), "does": does, "caught": caught.map(Value.node) ?? .none,
-          "loyal": .bool(isLoyal), "tricks": .int(tricks.count),
-        ])
-    }
+    package static let fields: [NodeField<General>] = [
+      NodeField(
+        "heard", .text, "a letter from each other general: A attack, R retreat, X forged, ? nothing"
+      ) { $0.isChief ? .none : .text($0.others.map($0.letter).joined(separator: " ")) },
+      NodeField("does", .text, "of a loyal general: attack or retreat, once it has decided") { node in
+        node.decision.map { .text($0.rawValue) } ?? .none
+      },
+      NodeField("caught", .node, "whom the signatures have shown to be a traitor in this battle") {
+        $0.caught.map(Value.node) ?? .none
+      },
+      NodeField("loyal", .bool, "whether it keeps to the rules in this battle") { .bool($0.isLoyal) },
+      NodeField("tricks", .int, "in how many different ways it has lied in the battles that are over") {
+        .int($0.tricks.count)
+      },
+    ]
+    package var badge: Badge { isLoyal ? Badge() : Badge("LIAR", tone: .bad) }
     private func letter(from general: NodeID) -> String {
       guard let claim = claims[general.index] else { return "?" }
       if rules.isSigned, !claim.isGenuine { return "X" }

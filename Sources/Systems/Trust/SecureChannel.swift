@@ -34,14 +34,6 @@ package struct SecureChannel: System {
     .flag("mac_number", \.macCoversNumber, "whether the MAC also covers the number of the order"),
     .flag("persist", \.persist, "whether the bank keeps the highest number on its disk"),
   ]
-  package static let fields = [
-    FieldSchema("bits", .text, "the latest amount in binary, as this node sees it"),
-    FieldSchema("ordered", .int, "of the customer: the latest amount"),
-    FieldSchema("reads", .text, "of the attacker: the amount in her copy, or ??? if it is encrypted"),
-    FieldSchema("paid", .list(.int), "of the bank: the last eight amounts that it has paid"),
-    FieldSchema("number", .int, "the number of the latest order, of the copy, or the highest that was paid"),
-    FieldSchema("verdict", .symbol(["ok", "forged", "old"]), "of the bank: how it judged the latest order"),
-  ]
   package static let metrics: [Metric<Self>] = [
     Metric("altered", .int, "payments of an amount that was not ordered", god: true) {
       .int($0.replicas.last?.disk?.altered ?? 0)
@@ -181,18 +173,28 @@ extension SecureChannel {
     init(_ role: Role, _ settings: SecureChannel, _ disk: Disk) {
       (self.role, self.settings, self.disk, number) = (role, settings, disk, disk.number)
     }
-    package var inspection: Inspection {
-      let bits: Value = (copy?.bits ?? amount).map(SecureChannel.binary) ?? .none
-      let ordered: Value = amount.map { .int(Int($0)) } ?? .none
-      let reads: Value = copy.map { .text($0.isEncrypted ? "???" : String($0.bits)) } ?? .none
-      let judged: Value = verdict.map { .text($0.rawValue) } ?? .none
-      return Inspection(
-        badge: role == .attacker ? "YOU" : "", tone: disk.altered + disk.repeated > 0 ? .bad : .plain,
-        [
-          "bits": bits, "ordered": role == .customer ? ordered : .none, "reads": reads,
-          "paid": role == .bank ? .list(disk.paid) : .none, "number": .int(copy?.number ?? number),
-          "verdict": judged,
-        ])
+    package static let fields: [NodeField<Party>] = [
+      NodeField("bits", .text, "the latest amount in binary, as this node sees it") {
+        ($0.copy?.bits ?? $0.amount).map(SecureChannel.binary) ?? .none
+      },
+      NodeField("ordered", .int, "of the customer: the latest amount") { node in
+        node.role == .customer ? node.amount.map { Value.int(Int($0)) } ?? .none : .none
+      },
+      NodeField(
+        "reads", .text, "of the attacker: the amount in her copy, or ??? if it is encrypted"
+      ) { node in node.copy.map { .text($0.isEncrypted ? "???" : String($0.bits)) } ?? .none },
+      NodeField("paid", .list(.int), "of the bank: the last eight amounts that it has paid") {
+        $0.role == .bank ? .list($0.disk.paid) : .none
+      },
+      NodeField("number", .int, "the number of the latest order, of the copy, or the highest that was paid") {
+        .int($0.copy?.number ?? $0.number)
+      },
+      NodeField(
+        "verdict", .symbol(["ok", "forged", "old"]), "of the bank: how it judged the latest order"
+      ) { node in node.verdict.map { .text($0.rawValue) } ?? .none },
+    ]
+    package var badge: Badge {
+      Badge(role == .attacker ? "YOU" : "", tone: disk.altered + disk.repeated > 0 ? .bad : .plain)
     }
 
     package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {

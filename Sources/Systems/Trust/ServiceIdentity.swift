@@ -36,15 +36,6 @@ package struct ServiceIdentity: System {
     .choice("check", \.check, "what a service checks; each level includes those before it"),
     .time("lifetime", \.lifetime, .seconds(1)...(.seconds(3_600)), "how long a token is good"),
   ]
-  package static let fields = [
-    FieldSchema("page", .text, "of the gateway: whether the latest page could be shown"),
-    FieldSchema("cards", .list(.text), "of recs: the users whose card numbers the intruder has"),
-    FieldSchema("films", .list(.text), "of recs: the users whose films the intruder has asked for and got"),
-    FieldSchema("bad", .text, "why it denied the latest question: caller, token, time, scope or topic"),
-    FieldSchema("token", .text, "the user of the token that came with the latest question, if it fits"),
-    FieldSchema("scope", .text, "what that token is good for"),
-    FieldSchema("until", .time, "when that token expires"),
-  ]
   package static let invariants: [Invariant<Service>] = [
     Invariant("recs never learns a card number") { $0.allSatisfy(\.cards.isEmpty) }
   ]
@@ -165,19 +156,33 @@ extension ServiceIdentity {
     init(_ role: Role?, nodes: [NodeID], settings: ServiceIdentity) {
       (self.role, self.nodes, self.settings) = (role, nodes, settings)
     }
-    package var inspection: Inspection {
-      func list(_ users: [User]) -> Value { users.isEmpty ? .none : .list(users.map { .text($0.rawValue) }) }
-      func text(_ word: String?) -> Value { word.map(Value.text) ?? .none }
-      let token = denial == nil || denial == .time ? tokens.last : nil
-      let scope: String? = token.map { $0.scope?.rawValue ?? "all" }
-      let until: Value = token.map { .time($0.expiry - Instant.zero) } ?? .none
-      return Inspection(
-        badge: role == .recs ? "YOU" : "", tone: cards.isEmpty ? .plain : .bad,
-        [
-          "page": page, "cards": list(cards), "films": list(films), "bad": text(denial?.rawValue),
-          "token": text(token?.subject.rawValue), "scope": text(scope), "until": until,
-        ])
+    package static let fields: [NodeField<Service>] = [
+      NodeField("page", .text, "of the gateway: whether the latest page could be shown") { $0.page },
+      NodeField("cards", .list(.text), "of recs: the users whose card numbers the intruder has") {
+        list($0.cards)
+      },
+      NodeField("films", .list(.text), "of recs: the users whose films the intruder has asked for and got") {
+        list($0.films)
+      },
+      NodeField("bad", .text, "why it denied the latest question: caller, token, time, scope or topic") {
+        text($0.denial?.rawValue)
+      },
+      NodeField("token", .text, "the user of the token that came with the latest question, if it fits") {
+        text($0.shownToken?.subject.rawValue)
+      },
+      NodeField("scope", .text, "what that token is good for") { node in
+        node.shownToken.map { .text($0.scope?.rawValue ?? "all") } ?? .none
+      },
+      NodeField("until", .time, "when that token expires") { node in
+        node.shownToken.map { .time($0.expiry - Instant.zero) } ?? .none
+      },
+    ]
+    package var badge: Badge { Badge(role == .recs ? "YOU" : "", tone: cards.isEmpty ? .plain : .bad) }
+    private var shownToken: Token? { denial == nil || denial == .time ? tokens.last : nil }
+    private static func list(_ users: [User]) -> Value {
+      users.isEmpty ? .none : .list(users.map { .text($0.rawValue) })
     }
+    private static func text(_ word: String?) -> Value { word.map(Value.text) ?? .none }
 
     package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       io.setTimer(.timeout(call), after: .seconds(1))

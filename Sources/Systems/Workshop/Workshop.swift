@@ -57,11 +57,6 @@ package struct Workshop: System {
     .flag("crashes", \.crashes, "whether a monkey crashes a machine ten times in two minutes"),
     .choice("bet", \.bet, "your prediction: a promise that this design will break, or nothing"),
   ]
-  package static let fields = [
-    FieldSchema("served", .int, "requests that were answered"),
-    FieldSchema("failed", .int, "of users: requests without an answer"),
-    FieldSchema("load", .int, "requests that are not over, and writes that a queue still holds"),
-  ]
   package static let series: [Series<Workshop>] = [
     Series("answered", "requests that were answered", unit: .perSecond, chart: "Requests") {
       $0.eachSecond(isAnswered: true)

@@ -118,22 +118,36 @@ extension Workshop {
     }
     package mutating func keepMeasures(of last: Machine) { users.keepMeasures(of: last.users) }
 
-    package var inspection: Inspection {
-      var served = Value.none, failed = Value.none, waiting = Value.none, badge = ""
+    package static let fields: [NodeField<Machine>] = [
+      NodeField("served", .int, "requests that were answered") { $0.served },
+      NodeField("failed", .int, "of users: requests without an answer") {
+        if case .users = $0.role { .int($0.users.failed) } else { .none }
+      },
+      NodeField("load", .int, "requests that are not over, and writes that a queue still holds") { $0.load },
+    ]
+    package var badge: Badge {
+      let text =
+        switch role {
+        case .users where users.isFailing: "FAIL"
+        case .store where store.waiting >= Store.capacity - 1: "BUSY"
+        default: ""
+        }
+      return Badge(text, tone: text.isEmpty ? .plain : .bad, isSpare: role.map { !design.uses($0) } ?? false)
+    }
+    private var served: Value {
       switch role {
-      case .users:
-        (served, failed) = (.int(users.served), .int(users.failed))
-        if users.isFailing { badge = "FAIL" }
-      case .server:
-        (served, waiting) = (.int(server.served), .int(server.waiting + outbox.backlog(design)))
-      case .store:
-        (served, waiting) = (.int(store.served), .int(store.waiting))
-        if store.waiting >= Store.capacity - 1 { badge = "BUSY" }
-      case .monkey, nil: break
+      case .users: .int(users.served)
+      case .server: .int(server.served)
+      case .store: .int(store.served)
+      case .monkey, nil: .none
       }
-      return Inspection(
-        badge: badge, tone: badge.isEmpty ? .plain : .bad, isSpare: role.map { !design.uses($0) } ?? false,
-        ["served": served, "failed": failed, "load": waiting])
+    }
+    private var load: Value {
+      switch role {
+      case .server: .int(server.waiting + outbox.backlog(design))
+      case .store: .int(store.waiting)
+      case .users, .monkey, nil: .none
+      }
     }
 
     package mutating func start(_ io: inout Effects<Self>) {
