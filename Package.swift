@@ -38,18 +38,23 @@ let package = Package(
     .plugin(
       name: "EmbedLessons", capability: .buildTool(), dependencies: [.target(name: "lesson-embedder")],
       path: "Sources/EmbedLessons"),
-    .executableTarget(name: "lesson-embedder", swiftSettings: strict),
+    .executableTarget(name: "lesson-embedder", swiftSettings: unoptimised),
+    .target(name: "Conditions", dependencies: ["Sessions", "Checkers", "Engine"], swiftSettings: strict),
     .target(
       name: "Lessons",
-      dependencies: ["LessonTexts", "Sessions", "Checkers", "Engine"],
-      swiftSettings: strict),
+      dependencies: ["LessonTexts", "Conditions", "Sessions", "Engine"],
+      swiftSettings: unoptimised),
     .target(name: "TUI", swiftSettings: specialised),
     .target(name: "CMemory", cSettings: strictC),
     .target(name: "CTerminal", cSettings: strictC, linkerSettings: [.linkedLibrary("ncursesw")]),
     .target(name: "Curses", dependencies: ["TUI", "CTerminal"], swiftSettings: strict),
     .target(
-      name: "App", dependencies: ["TUI", "Lessons", "Wording", "Sessions", "Checkers", "Engine"],
+      name: "Drawing", dependencies: ["TUI", "Wording", "Sessions", "Checkers", "Engine"],
       swiftSettings: strict),
+    .target(
+      name: "App",
+      dependencies: ["Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Checkers", "Engine"],
+      swiftSettings: unoptimised),
     .target(
       name: "Console",
       dependencies: [
@@ -59,7 +64,8 @@ let package = Package(
     .target(
       name: "Benchmarks",
       dependencies: [
-        "Workloads", "Systems", "Console", "App", "Curses", "TUI", "Lessons", "Sessions", "Checkers",
+        "Workloads", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
+        "Checkers",
         "Engine",
         "CTerminal", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
@@ -67,7 +73,8 @@ let package = Package(
     .executableTarget(
       name: "netsplit",
       dependencies: [
-        "Benchmarks", "Systems", "Console", "App", "Curses", "TUI", "Lessons", "Sessions", "Checkers",
+        "Benchmarks", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
+        "Checkers",
         "Engine",
         "CMemory", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
@@ -89,7 +96,8 @@ let package = Package(
       name: "SessionsTests", dependencies: ["Wording", "Sessions", "Systems", "Checkers", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(
-      name: "LessonsTests", dependencies: ["Lessons", "Wording", "Sessions", "Systems", "Engine"],
+      name: "LessonsTests",
+      dependencies: ["Lessons", "Conditions", "Wording", "Sessions", "Systems", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(name: "TUITests", dependencies: ["TUI"], swiftSettings: unoptimised),
     .testTarget(
@@ -98,7 +106,8 @@ let package = Package(
     .testTarget(
       name: "AppTests",
       dependencies: [
-        "App", "TUI", "Lessons", "Wording", "Sessions", "Workloads", "Systems", "Checkers", "Engine",
+        "App", "Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Workloads", "Systems",
+        "Checkers", "Engine",
       ],
       swiftSettings: unoptimised),
     .testTarget(

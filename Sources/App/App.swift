@@ -1,3 +1,4 @@
+import Drawing
 import Engine
 import Lessons
 import Sessions
@@ -7,7 +8,7 @@ import Wording
 /// The whole program between a key and a frame: the course menu or a run, and what is kept of it.
 package struct App {
   /// What the program does next.
-  package enum Outcome: Hashable, Sendable { case proceed, quit, repaint, suspend, copy(String) }
+  package enum Outcome: Equatable, Sendable { case proceed, quit, repaint, suspend, copy(String) }
 
   /// The run on the screen, if one is there. What an array holds is changed and looked at in place: a run is
   /// large, and this is done several times a frame.

@@ -35,7 +35,7 @@ struct AuthoredFile: Sendable {
 }
 
 /// What the screen shows to an author besides the lesson.
-struct Authoring: Hashable, Sendable {
+struct Authoring: Equatable, Sendable {
   /// What is wrong with the file as it was saved last; the lesson on the screen is the version before.
   var problems: [String] = []
 

@@ -1,7 +1,8 @@
+import Drawing
 import TUI
 
 /// Where each panel is, from the size of the screen and what is open: a table, so that nothing ever jumps.
-package struct Layout: Hashable, Sendable {
+package struct Layout: Equatable, Sendable {
   package let size: Size
   /// Panels that are not listed are not shown; rects do not overlap.
   package private(set) var panels: [PanelID: Rect] = [:]
@@ -275,11 +276,4 @@ package struct Layout: Hashable, Sendable {
     }
     return extras
   }
-}
-
-extension Rect {
-  /// Cuts `rows` off the bottom: (what is left above, the bottom).
-  func split(bottom rows: Int) -> (Rect, Rect) { split(top: height - min(max(0, rows), height)) }
-  /// Cuts `columns` off the right: (what is left beside it, the right).
-  func split(right columns: Int) -> (Rect, Rect) { split(left: width - min(max(0, columns), width)) }
 }

@@ -5,7 +5,7 @@ import TUI
 
 /// The course as a list: chapters with their lessons, systems for free play, recordings.
 package struct Menu: Sendable {
-  package enum Item: Hashable, Sendable {
+  package enum Item: Equatable, Sendable {
     case resume(path: String)
     case review, finalReview
     case lesson(id: String)
@@ -16,14 +16,14 @@ package struct Menu: Sendable {
     case system(String)
     case recording(path: String)
   }
-  package struct Row: Hashable, Sendable {
+  package struct Row: Equatable, Sendable {
     package var item: Item
     package var view: MenuView.Row
     /// What people find it by, besides its title.
     var names: [String] = []
     var isOnTrack = false
   }
-  package struct Section: Hashable, Sendable {
+  package struct Section: Equatable, Sendable {
     package var title: String
     package var rows: [Row]
   }

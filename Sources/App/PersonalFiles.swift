@@ -77,7 +77,7 @@ package struct PersonalFiles: Sendable {
 
   // MARK: Recordings
 
-  package struct Entry: Hashable, Sendable {
+  package struct Entry: Equatable, Sendable {
     package let path: String
     /// The file's name without its ending.
     package let name: String

@@ -1,7 +1,7 @@
 import Lessons
 
 /// What a screen asks of the program around it.
-package enum Request: Hashable, Sendable {
+package enum Request: Equatable, Sendable {
   case quit, lessons, repaint, suspend
   case openLesson(String, step: String?)
   /// The reference card of a lesson.

@@ -1,10 +1,11 @@
+import Drawing
 import Lessons
 import TUI
 
 /// The questions that are due, one after another: an option, how sure, why.
 package struct Review: Sendable {
   /// A question and where it comes from.
-  package struct Asked: Hashable, Sendable {
+  package struct Asked: Equatable, Sendable {
     package var lesson: String, title: String
     package var variant: ReviewVariant
   }

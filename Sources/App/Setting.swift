@@ -1,3 +1,4 @@
+import Drawing
 import Engine
 import Lessons
 import TUI
@@ -103,7 +104,7 @@ package enum Setting: Hashable, Sendable {
 /// What a person likes: the lines of the configuration file, and what flags and `:set` say on top of it.
 ///
 /// `$XDG_CONFIG_HOME/netsplit/config`, lines of `name value`; `#` begins a comment.
-package struct Settings: Hashable, Sendable {
+package struct Settings: Equatable, Sendable {
   package var speed: Speed?
   package var glyphs: GlyphLevel?
   package var theme: Palette.Name?

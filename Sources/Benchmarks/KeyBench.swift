@@ -1,4 +1,5 @@
 import App
+import Drawing
 import Engine
 import Lessons
 import Systems

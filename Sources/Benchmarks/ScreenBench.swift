@@ -2,6 +2,7 @@ import App
 import CTerminal
 import Console
 import Curses
+import Drawing
 import Engine
 import FoundationEssentials
 import Glibc

@@ -79,7 +79,7 @@ package struct OperationList: RandomAccessCollection {
 }
 
 /// Checks linearizability on one key while the run goes on. A copy is a snapshot.
-package struct OnlineChecker: Hashable, Sendable {
+package struct OnlineChecker: Equatable, Sendable {
   package let key: String
   private var frontier: Frontier<Register>
   /// The number of operations that were read so far, and the numbers of those that were still pending.

@@ -4,7 +4,7 @@ import Engine
 ///
 /// Source: Herlihy & Wing, Linearizability: A Correctness Condition for Concurrent Objects, TOPLAS
 /// 1990, section 2.
-package struct History: Hashable, Sendable {
+package struct History: Equatable, Sendable {
   /// The operations in the order of their invocations.
   package var calls: [Call]
   /// The names of the processes, such as `c1` or `process 3`. `Call.process` is an index of this array.
@@ -16,7 +16,7 @@ package struct History: Hashable, Sendable {
 }
 
 /// One operation of a client: its invocation and its result.
-package struct Call: Hashable, Sendable {
+package struct Call: Equatable, Sendable {
   package enum Outcome: String, Hashable, Sendable {
     case ok
     /// The operation certainly did not take effect.

@@ -10,7 +10,7 @@ package enum Verdict: String, Hashable, Sendable {
 
 /// A verdict with its reasons. It is plain data, so the screen, the lessons and the command line can each
 /// present it in their own way.
-package struct Report: Hashable, Sendable {
+package struct Report: Equatable, Sendable {
   package var verdict: Verdict
   /// The violations, then the anomalies that the checked level allows. Only violations make the
   /// verdict `notOk`.
@@ -26,7 +26,7 @@ package struct Report: Hashable, Sendable {
 }
 
 /// A violation, or an anomaly that is reported although the checked level allows it.
-package struct Finding: Hashable, Sendable {
+package struct Finding: Equatable, Sendable {
   /// The usual name of the violation: `not linearizable`, `G1c`, `monotonic reads`.
   package var name: String
   package var key: Value?
@@ -52,7 +52,7 @@ package struct Finding: Hashable, Sendable {
 }
 
 /// The longest valid order that a search found, and the operation that cannot follow it.
-package struct StuckLinearization: Hashable, Sendable {
+package struct StuckLinearization: Equatable, Sendable {
   /// The operations of that order as indices of `History.calls`, each with the state after it as text.
   package var order: [Step]
   /// The operation that fits into no valid order: the first one whose result makes the history impossible.
@@ -67,7 +67,7 @@ package struct StuckLinearization: Hashable, Sendable {
 }
 
 /// A dependency between two operations: `from` comes before `to` in every valid order.
-package struct Dependency: Hashable, Sendable {
+package struct Dependency: Equatable, Sendable {
   package enum Kind: String, Hashable, Sendable {
     /// `ww`: `to` overwrote what `from` wrote. `wr`: `to` read what `from` wrote. `rw`: `to` overwrote
     /// what `from` read.

@@ -13,9 +13,9 @@ extension Position {
 /// The commands of a run's present branch, how far it has been played, and what undo and redo restore.
 ///
 /// One undo takes back one action. If that action cut off a future, the undo restores all of it.
-package struct Branches: Hashable, Sendable {
+package struct Branches: Equatable, Sendable {
   /// An alternative course of the run, which undo or redo can restore.
-  private struct Course: Hashable, Sendable {
+  private struct Course: Equatable, Sendable {
     /// The number of commands before the two courses separate.
     var prefix: Int
     var commands: [Timed<Command>]

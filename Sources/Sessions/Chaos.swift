@@ -121,7 +121,7 @@ package struct Chaos: Sendable {
 }
 
 /// Why chaos cannot say whether a system keeps its promises. `description` is the error message.
-package enum ChaosObstacle: Error, Hashable, Sendable, CustomStringConvertible {
+package enum ChaosObstacle: Error, Equatable, Sendable, CustomStringConvertible {
   case tooShort(PlanTooShort)
   /// The run became too large; the sentence says what to do.
   case tooLarge(String)

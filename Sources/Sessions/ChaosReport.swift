@@ -1,7 +1,7 @@
 import Engine
 
 /// A line that a chaos run prints. `ChaosSum` parses these lines to merge several reports.
-package enum ChaosLine: Hashable, Sendable {
+package enum ChaosLine: Equatable, Sendable {
   /// The first line, with the job and its seeds.
   case head(job: String, seeds: Range<UInt64>, shard: Shard)
   case violated(UInt64, sentence: String)
@@ -49,7 +49,7 @@ package enum ChaosLine: Hashable, Sendable {
 
 /// The merged results of several chaos runs of the same job.
 package struct ChaosSum: Sendable {
-  package struct Violated: Hashable, Sendable {
+  package struct Violated: Equatable, Sendable {
     package let seed: UInt64, sentence: String
     package var reproduce: String?, show: String?
   }

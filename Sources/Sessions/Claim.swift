@@ -79,7 +79,7 @@ package enum Claim: Hashable, Sendable {
 }
 
 /// A claim of the learner with its verdict.
-package struct JudgedClaim: Hashable, Sendable {
+package struct JudgedClaim: Equatable, Sendable {
   package let claim: Claim, isRight: Bool
   /// What was measured in the run for the row of the claim.
   private let measured: [Value]

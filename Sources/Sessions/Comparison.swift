@@ -89,8 +89,8 @@ package struct Comparison: Sendable {
 }
 
 /// One difference between two worlds.
-package struct Difference: Hashable, Sendable {
-  package enum Subject: Hashable, Sendable {
+package struct Difference: Equatable, Sendable {
+  package enum Subject: Equatable, Sendable {
     /// A count, such as the number of leaders.
     case count(String)
     /// A field of a node, or its condition.

@@ -1,7 +1,7 @@
 import Engine
 
 /// A period in which a node or the network was not as usual, between the commands that began and ended it.
-package struct FaultInterval: Hashable, Sendable {
+package struct FaultInterval: Equatable, Sendable {
   /// The kinds, with the more important ones last.
   package enum Kind: Int, Comparable, Sendable {
     case slow, cut, frozen, down
@@ -16,7 +16,7 @@ package struct FaultInterval: Hashable, Sendable {
 }
 
 /// Finds the fault intervals of a run in its commands, which must come in their order.
-struct FaultIntervals: Hashable, Sendable {
+struct FaultIntervals: Equatable, Sendable {
   private(set) var all: [FaultInterval] = []
   private var isParted = false
   /// The directions in which links are cut.

@@ -6,7 +6,7 @@ import Engine
 ///
 /// Each kind of fault has its own random stream, so that a new kind does not change the others.
 /// Source: swarm testing, Groce et al., ISSTA 2012; the phases as in TigerBeetle's VOPR.
-package struct FaultPlan: Hashable, Sendable {
+package struct FaultPlan: Equatable, Sendable {
   /// One step of the plan. Its effect can depend on the state of the run.
   package enum Step: Hashable, Sendable {
     case command(Command)
@@ -63,7 +63,7 @@ package struct FaultPlan: Hashable, Sendable {
 }
 
 /// The phases of a plan. All faults end at `healed`, and from `settled` on the system must make progress.
-package struct PlanPhases: Hashable, Sendable {
+package struct PlanPhases: Equatable, Sendable {
   package let healed: Instant, settled: Instant
   /// The start of the last operation, which leaves it enough time to end.
   package let last: Instant
@@ -92,7 +92,7 @@ extension Roster {
 }
 
 /// The run is too short for all phases of a fault plan.
-package struct PlanTooShort: Error, Hashable, Sendable, CustomStringConvertible {
+package struct PlanTooShort: Error, Equatable, Sendable, CustomStringConvertible {
   package let system: String, least: Duration
   package var description: String {
     "too short for a fault plan: faults, then \(system) settles, then progress: at least \(least.text)"

@@ -11,11 +11,11 @@ package struct Marks: Sendable {
     /// The system entered a new epoch.
     case epoch
   }
-  package struct Mark: Hashable, Sendable {
+  package struct Mark: Equatable, Sendable {
     package let instant: Instant, kind: Kind
   }
   /// The latest epoch that any node knows from this instant on.
-  package struct EpochSpan: Hashable, Sendable {
+  package struct EpochSpan: Equatable, Sendable {
     package let instant: Instant, epoch: Int
   }
   /// The marks, ordered by time.

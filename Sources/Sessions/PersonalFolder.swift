@@ -2,7 +2,7 @@
 /// the parent is at its usual place in the user's home.
 ///
 /// Source: XDG Base Directory Specification, version 0.8 (2021).
-package struct PersonalFolder: Hashable, Sendable {
+package struct PersonalFolder: Equatable, Sendable {
   package let variable: String
   /// The usual parent folder, relative to the user's home.
   package let usual: String

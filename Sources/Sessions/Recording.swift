@@ -1,7 +1,7 @@
 import Engine
 
 /// One run of a recording: how it starts, the commands that were given, and how far it was played.
-package struct Run: Hashable, Sendable {
+package struct Run: Equatable, Sendable {
   package var name: String
   package var scenario: Scenario
   package private(set) var branches: Branches
@@ -49,13 +49,13 @@ package struct Run: Hashable, Sendable {
 }
 
 /// The step of a lesson in which a recording was made.
-package struct LessonStep: Hashable, Sendable {
+package struct LessonStep: Equatable, Sendable {
   package var lesson: String, step: String
   package init(lesson: String, step: String) { (self.lesson, self.step) = (lesson, step) }
 }
 
 /// The runs that were played and bookmarked. Only commands are kept, because a replay gives the events.
-package struct Recording: Hashable, Sendable {
+package struct Recording: Equatable, Sendable {
   package var lesson: LessonStep?
   /// The runs in the order in which they were begun. The last one is the present run.
   package var runs: [Run] = []
@@ -74,7 +74,7 @@ package struct Recording: Hashable, Sendable {
 }
 
 /// A line that the program appends to a recording as soon as something happens.
-package enum RecordingLine: Hashable, Sendable {
+package enum RecordingLine: Equatable, Sendable {
   /// The first line of every recording.
   case header
   case lesson(LessonStep)

@@ -47,7 +47,7 @@ package enum RecordingText {
   }
 
   /// A parsed recording, with warnings about its text.
-  package struct Result: Hashable, Sendable {
+  package struct Result: Equatable, Sendable {
     package var recording: Recording
     /// The last line was cut off and is left out, or the version of a system has changed.
     package var warnings: [Diagnostic]

@@ -6,7 +6,7 @@ import Engine
 /// are merged, so that the number of buckets does not grow with the run.
 package struct RunSeries: Sendable {
   /// The statistics for the times from `width * index` up to, but not including, `width * (index + 1)`.
-  package struct Bucket: Hashable, Sendable {
+  package struct Bucket: Equatable, Sendable {
     /// The number of operations that ended, and how many of them succeeded.
     package var ended = 0, answered = 0
     /// The latencies of the operations that succeeded, in microseconds and in no order.

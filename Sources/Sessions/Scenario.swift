@@ -1,7 +1,7 @@
 import Engine
 
 /// The start of a run: its system, its seed, its nodes and clients, and the commands of its script.
-package struct Scenario: Hashable, Sendable {
+package struct Scenario: Equatable, Sendable {
   package var system: SystemEntry
   /// The version of the model that the text names; nil if it names none.
   package var version: Int?

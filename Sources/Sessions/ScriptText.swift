@@ -1,7 +1,7 @@
 import Engine
 
 /// The timed commands for a run, from a script file or from a lesson.
-package struct Script: Hashable, Sendable {
+package struct Script: Equatable, Sendable {
   /// The commands, ordered by position.
   package var commands: [Timed<Command>]
   /// The end of the run; nil if the text has no `until`.

@@ -1,7 +1,7 @@
 import Engine
 
 /// The error for an invalid range of seeds or an invalid shard. `description` is the error message.
-package struct SeedError: Error, Hashable, Sendable, CustomStringConvertible {
+package struct SeedError: Error, Equatable, Sendable, CustomStringConvertible {
   package let description: String
   init(_ description: String) { self.description = description }
 }
@@ -35,7 +35,7 @@ extension Range<UInt64> {
 }
 
 /// One of several processes that share a range of seeds. Each process takes every `count`-th seed.
-package struct Shard: Hashable, Sendable {
+package struct Shard: Equatable, Sendable {
   /// The number of this shard, from 1, and the number of all shards.
   package let number: UInt64, count: UInt64
   package static let whole = Shard(number: 1, count: 1)

@@ -2,7 +2,7 @@ import Engine
 import Glibc
 
 /// A text from a file, after a check that it has no characters that could control a terminal.
-package struct TextFile: Hashable, Sendable {
+package struct TextFile: Equatable, Sendable {
   package let path: String
   /// The lines without their line ends.
   package let lines: [String]
@@ -153,7 +153,7 @@ extension TextFile {
 }
 
 /// The reason why a text file cannot be read or written. `description` is the error message.
-package enum TextFileError: Error, Hashable, Sendable, CustomStringConvertible {
+package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible {
   case cannotOpen(String, reason: String)
   /// The new file would replace an existing one.
   case exists(String)

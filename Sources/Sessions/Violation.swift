@@ -2,7 +2,7 @@ import Checkers
 import Engine
 
 /// A promise that a run has broken, with the time and with the event or operation that broke it.
-package struct Violation: Hashable, Sendable {
+package struct Violation: Equatable, Sendable {
   package let promise: String
   /// The time of the event that broke the promise, or the end of the run.
   package let time: Instant
@@ -11,7 +11,7 @@ package struct Violation: Hashable, Sendable {
   package let roster: Roster
 
   /// What broke it. `healed` is the instant from which on all nodes and links were whole.
-  package indirect enum Cause: Hashable, Sendable {
+  package indirect enum Cause: Equatable, Sendable {
     /// The event of a node after which an invariant did not hold any more; nil where there was none.
     case event(TraceView?)
     /// Messages multiply: so many events have happened.
@@ -35,7 +35,7 @@ package struct Violation: Hashable, Sendable {
 }
 
 /// The result of checking a run against the promises of its system.
-package struct RunVerdict: Hashable, Sendable {
+package struct RunVerdict: Equatable, Sendable {
   /// The broken promises, one violation for each, in the order in which they were found.
   package private(set) var violations: [Violation] = []
   /// The reasons why a promise could not be checked, one sentence each.

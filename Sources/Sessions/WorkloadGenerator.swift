@@ -4,7 +4,7 @@ import Engine
 /// with a few keys and a new value for each write. Most come from clients, and some go directly to a node.
 struct WorkloadGenerator {
   /// A part of a request: a fixed word, or a place for a random key or a new value.
-  private enum Part: Hashable {
+  private enum Part: Equatable {
     case word(Word)
     case key, value
   }

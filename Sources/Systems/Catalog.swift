@@ -1,6 +1,9 @@
 import Engine
 
 extension Catalog {
+  /// The system that `netsplit new system` copies.
+  package static let template = SystemEntry(TokenRing.self)
+
   /// All systems of the program.
   public static let netsplit = Catalog([
     SystemEntry(ReplicatedKV.self),

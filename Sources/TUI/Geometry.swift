@@ -47,3 +47,10 @@ package struct Rect: Hashable, Sendable {
     )
   }
 }
+
+extension Rect {
+  /// Cuts `rows` off the bottom: (what is left above, the bottom).
+  package func split(bottom rows: Int) -> (Rect, Rect) { split(top: height - min(max(0, rows), height)) }
+  /// Cuts `columns` off the right: (what is left beside it, the right).
+  package func split(right columns: Int) -> (Rect, Rect) { split(left: width - min(max(0, columns), width)) }
+}

@@ -28,7 +28,8 @@ struct InspectVerb: ParsableCommand {
         ("\($0.name) = \($0.value)", "\($0.sentence) (\($0.range))")
       })
     list("Requests (op CLIENT ...)", schema.requests.map { ($0.text, $0.sentence) })
-    say("\nMessages: " + schema.allMessageKinds.joined(separator: " "))
+    let kinds = schema.requests.isEmpty ? schema.messageKinds : schema.allMessageKinds
+    say("\nMessages: " + kinds.joined(separator: " "))
     say("Timers: " + schema.timers.joined(separator: " "))
     if !schema.ownFaults.isEmpty { say("Faults of its own: " + schema.ownFaults.joined(separator: ", ")) }
     let promises = schema.guarantees

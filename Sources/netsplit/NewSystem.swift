@@ -34,8 +34,8 @@ struct NewSystem: ParsableCommand {
 ///
 /// The original is a system of the catalog, so every test run also checks what new authors start with.
 struct SystemCopy {
-  static let model = SystemEntry(TokenRing.self)
-  private static let modelType = "\(TokenRing.self)"
+  static let model = Catalog.template
+  private static let modelType = "TokenRing"
   private static let modelPath = "Sources/Systems/Agreement/TokenRing.swift"
   private static let modelTests = "Tests/SystemsTests/TokenRingTests.swift"
   private static let catalog = "Sources/Systems/Catalog.swift"
@@ -60,12 +60,14 @@ struct SystemCopy {
     text.replacing(Self.modelType, with: type).replacing(Self.model.name, with: name)
   }
 
-  /// The commands to try first. They play the system, find its bug, and show its lesson.
+  /// The commands to try first. They play the system, find its bug, show its lesson, and test both.
   var commands: [String] {
     [
       "swift run netsplit play \(name)",
       "swift run netsplit chaos \(name) --set check=off --seeds 0...9",
       "swift run netsplit author \(lessonPath)",
+      "swift run netsplit prove \(lessonPath) --seeds 0...9",
+      "Tests/run Systems \(type)",
     ]
   }
 

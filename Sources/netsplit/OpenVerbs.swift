@@ -2,6 +2,7 @@ import App
 import ArgumentParser
 import Console
 import Curses
+import Drawing
 import FoundationEssentials
 import Lessons
 import Systems

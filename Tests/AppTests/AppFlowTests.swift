@@ -7,6 +7,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// The whole program without a terminal: thousands of keys chosen by a seed.
 @Suite struct AppFlowTests {

@@ -4,6 +4,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// Where cards stand, and how large they are.
 @Suite struct ArrangementTests {

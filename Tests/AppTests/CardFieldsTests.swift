@@ -4,6 +4,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// What a card says where it has no room for all that a lesson names.
 @Suite struct CardFieldsTests {

@@ -8,6 +8,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 @Suite struct ChartsTests {
   /// Three nodes, parted for a second while both clients ask.

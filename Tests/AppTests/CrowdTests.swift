@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// Clusters of more nodes than there is room for cards.
 @Suite struct CrowdTests {

@@ -4,6 +4,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 @Suite struct DiagramTests {
   static let size = Size(63, 19)

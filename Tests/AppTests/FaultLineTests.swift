@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// Faults on the command line: what may be left out, what is offered, what the screen then says.
 @Suite struct FaultLineTests {

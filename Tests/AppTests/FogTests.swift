@@ -6,6 +6,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// In the fog of a node, two runs that it cannot tell apart look the same, cell for cell.
 @Suite struct FogTests {

@@ -4,6 +4,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// Pieces of work as bars: who did what, and when.
 @Suite struct GanttPanelTests {

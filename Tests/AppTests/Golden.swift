@@ -3,6 +3,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// Expected screens in `Tests/Golden/screens`: `UPDATE_GOLDEN=1 swift test` rewrites them; the diff is read.
 enum Golden {

@@ -14,7 +14,7 @@ import Testing
   /// What may have gone before: nothing, too much time, or all of it and a fault.
   enum Try: String, CaseIterable { case none, late, crashed }
 
-  @Test(arguments: LessonMoment.all.map(\.path), Try.allCases)
+  @Test(arguments: try TextScenes.lessonPaths, Try.allCases)
   func `the last hint of every goal, typed line by line, reaches it, also after a wrong try`(
     _ path: String, _ wrong: Try
   ) throws {

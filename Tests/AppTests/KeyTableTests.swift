@@ -7,6 +7,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// The one table of keys holds what README and the screen say of it.
 @Suite struct KeyTableTests {

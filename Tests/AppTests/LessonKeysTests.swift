@@ -159,13 +159,13 @@ import Testing
   }
 
   @Test func `every page with a run of the learner's own says that 0 begins it again`() throws {
-    for moment in LessonMoment.all {
-      let lesson = try TextScenes.lesson(moment.path)
+    for path in try TextScenes.lessonPaths {
+      let lesson = try TextScenes.lesson(path)
       var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
       for _ in 0..<200 where play.lesson?.isFinished == false {
         if play.lesson?.hasOwnRun == true, play.lesson?.stage == .open {
           let screen = Golden.text(play.drawn())
-          #expect(screen.contains("0 begins again"), "\(moment.path)\n\(screen)")
+          #expect(screen.contains("0 begins again"), "\(path)\n\(screen)")
         }
         _ = play.run(line: play.lesson?.isQuestionOpen == true ? "answer 1 sure 1" : "next")
       }

@@ -118,7 +118,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
 
 @Suite struct LessonMomentsTests {
   @Test(arguments: LessonMoment.all)
-  func `the key moment of every lesson looks as reviewed`(_ moment: LessonMoment) throws {
+  func `the key moment of a lesson looks as reviewed`(_ moment: LessonMoment) throws {
     let lesson = try TextScenes.lesson(moment.path)
     let play = try moment.play(lesson, Size(80, 24))
     try Golden.check(

@@ -139,7 +139,7 @@ import Wording
     #expect(!play.isPlaying && play.session.now == .zero)
   }
 
-  @Test(arguments: LessonMoment.all.map(\.path))
+  @Test(arguments: try TextScenes.lessonPaths)
   func `behind a verdict at 80x24 nothing is read again, and a run keeps eight rows`(_ path: String) throws {
     let lesson = try TextScenes.lesson(path)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)

@@ -6,6 +6,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// The columns of logs: what they show of any system that has logs, and where they stand.
 @Suite struct LogsPanelTests {

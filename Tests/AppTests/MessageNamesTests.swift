@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Lessons
 import Sessions
@@ -6,6 +7,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// A message has a number on its link, and says something: the two are told apart wherever it is seen.
 @Suite struct MessageNamesTests {

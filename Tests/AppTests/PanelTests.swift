@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// What the panels beside the cluster promise to a reader.
 @Suite struct PanelTests {

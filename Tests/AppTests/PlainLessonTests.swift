@@ -7,6 +7,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// Lessons taken line by line, without a screen.
 @Suite struct PlainLessonTests {

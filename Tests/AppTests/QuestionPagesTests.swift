@@ -26,7 +26,7 @@ import Testing
     try #require(play.lesson?.isFinished == true, "\(path) does not end")
   }
 
-  @Test(arguments: LessonMoment.all.map(\.path), [Size(80, 24), Size(100, 30), Size(100, 24), Size(140, 40)])
+  @Test(arguments: try TextScenes.lessonPaths, [Size(80, 24), Size(100, 30), Size(100, 24), Size(140, 40)])
   func `every option of every question is seen without scrolling, before and after one is picked`(
     _ path: String, _ size: Size
   ) throws {

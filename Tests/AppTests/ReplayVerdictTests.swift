@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// What a replay shows is said when it was watched, or when the learner goes to its end.
 @Suite struct ReplayVerdictTests {

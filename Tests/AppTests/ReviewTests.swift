@@ -4,6 +4,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// The questions that return, on the screen and line by line.
 @Suite struct ReviewTests {

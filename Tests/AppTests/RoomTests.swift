@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// What the screen does with the room that there is.
 @Suite struct RoomTests {

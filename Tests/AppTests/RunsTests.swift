@@ -7,6 +7,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// The table of runs, in a lesson that names its columns and in free play.
 @Suite struct RunsTests {

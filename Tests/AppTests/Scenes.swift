@@ -3,6 +3,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// Scenes made by hand: what a simulation would show at one instant.
 enum Scenes {

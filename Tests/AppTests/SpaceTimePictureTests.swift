@@ -7,6 +7,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// What the space-time diagram promises of its signs and words, its cursor and its scale.
 @Suite struct SpaceTimePictureTests {

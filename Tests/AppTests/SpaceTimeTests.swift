@@ -8,6 +8,7 @@ import Wording
 import Workloads
 
 @testable import App
+@testable import Drawing
 
 @Suite struct SpaceTimeTests {
   static func at(_ milli: Int64) -> Instant { Instant(microseconds: milli * 1000) }

@@ -4,6 +4,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 @Suite struct SweepTests {
   /// Panes drawn by hand at `rect` on a canvas full of `#`, which must stay outside of it.

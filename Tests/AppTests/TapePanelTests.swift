@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// Logs as tapes, and numbers as bars: what they show of any system that has such tables.
 @Suite struct TapePanelTests {

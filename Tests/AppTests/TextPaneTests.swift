@@ -2,6 +2,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 @Suite struct TextPaneTests {
   private func look(

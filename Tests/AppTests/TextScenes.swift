@@ -6,12 +6,20 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// Pages of real lessons, and a menu with everything in it.
 enum TextScenes {
+  private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+    .deletingLastPathComponent()
+  /// All files below `lessons`, without `.lesson.md`. So a new lesson is tested without a line in a list.
+  static var lessonPaths: [String] {
+    get throws {
+      let files = try FileManager.default.subpathsOfDirectory(atPath: root.appending(path: "lessons").path())
+      return files.filter { $0.hasSuffix(".lesson.md") }.map { $0.replacing(".lesson.md", with: "") }.sorted()
+    }
+  }
   static func lesson(_ path: String) throws -> Lesson {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
     let text = try String(contentsOf: root.appending(path: "lessons/\(path).lesson.md"), encoding: .utf8)
     let (lesson, problems) = LessonText.parse(text, systems: .netsplit)
     guard let lesson else { throw problems[0] }

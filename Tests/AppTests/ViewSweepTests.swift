@@ -4,6 +4,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Drawing
 
 /// Every view at every size that a terminal can have, also those that nobody would choose.
 @Suite struct ViewSweepTests {

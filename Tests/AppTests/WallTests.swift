@@ -4,6 +4,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// The wall of a partition: the picture that the program is about.
 @Suite struct WallTests {

@@ -6,6 +6,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// Why something is as it is: what the sentence says, and where Enter goes.
 @Suite struct WhyTests {

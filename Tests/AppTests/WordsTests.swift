@@ -6,6 +6,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Drawing
 
 /// What people read: values, times and sentences on the screen.
 @Suite struct WordsTests {

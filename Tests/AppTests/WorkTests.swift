@@ -7,6 +7,7 @@ import Wording
 import Workloads
 
 @testable import App
+@testable import Drawing
 
 /// What takes long shows how far it is, and Esc stops it.
 @Suite struct WorkTests {

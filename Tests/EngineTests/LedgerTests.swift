@@ -1,9 +1,9 @@
 import Sessions
-import Systems
 import Testing
 import Wording
 
 @testable import Engine
+@testable import Systems
 
 /// What became of the operations, by the definitions: each question goes through the whole history.
 private struct Ledger: Equatable {

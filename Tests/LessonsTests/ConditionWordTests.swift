@@ -4,6 +4,7 @@ import Systems
 import Testing
 import Wording
 
+@testable import Conditions
 @testable import Lessons
 
 /// What a condition of `split-brain` may name, and its scenario with a cut and two writes.

@@ -1,7 +1,8 @@
 import Foundation
 import Lessons
-import Systems
 import Testing
+
+@testable import Systems
 
 @Suite struct CoursePagesTests {
   @Test func `pages are named after the lessons of the course, in its order`() {

@@ -4,6 +4,7 @@ import Sessions
 import Systems
 import Testing
 
+@testable import Conditions
 @testable import Lessons
 
 private let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()

@@ -3,6 +3,7 @@ import Sessions
 import Systems
 import Testing
 
+@testable import Conditions
 @testable import Lessons
 
 /// Texts that a grammar makes, right and nearly right, for every language that a stranger's file is written

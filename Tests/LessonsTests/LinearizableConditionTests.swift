@@ -3,6 +3,7 @@ import Sessions
 import Systems
 import Testing
 
+@testable import Conditions
 @testable import Lessons
 
 @Suite struct LinearizableConditionTests {

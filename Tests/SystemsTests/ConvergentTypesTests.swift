@@ -1,6 +1,7 @@
 import Engine
-import Systems
 import Testing
+
+@testable import Systems
 
 /// The law of Shapiro et al. 2011: states that are merged in any order, and any number of times, are equal.
 @Suite struct ConvergentTypesTests {

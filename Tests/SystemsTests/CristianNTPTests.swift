@@ -1,8 +1,9 @@
 import Engine
 import Sessions
-import Systems
 import Testing
 import Wording
+
+@testable import Systems
 
 /// The rules of `CristianNTP`'s header, and what RFC 5905 and Cristian's bound say in numbers.
 @Suite struct CristianNTPTests {

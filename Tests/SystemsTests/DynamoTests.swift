@@ -1,8 +1,9 @@
 import Engine
 import Sessions
-import Systems
 import Testing
 import Wording
+
+@testable import Systems
 
 /// The rules of the Dynamo paper, one by one. Nodes are 10 ms apart; mia asks A, tom asks D. The homes of the
 /// cart named cart are A, E and C, and the ring goes on with D and B.

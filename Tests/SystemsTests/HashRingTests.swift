@@ -1,7 +1,8 @@
 import Engine
 import Foundation
-import Systems
 import Testing
+
+@testable import Systems
 
 /// The ring by itself. `DynamoTests` and `HashPlacementTests` show what systems make of it.
 @Suite struct HashRingTests {

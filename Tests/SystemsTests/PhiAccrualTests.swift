@@ -1,6 +1,7 @@
 import Engine
-import Systems
 import Testing
+
+@testable import Systems
 
 /// The arithmetic of phi, against the exact normal distribution and against Akka's approximation of it.
 @Suite struct PhiAccrualTests {

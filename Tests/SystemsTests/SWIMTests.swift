@@ -1,8 +1,9 @@
 import Engine
 import Sessions
-import Systems
 import Testing
 import Wording
+
+@testable import Systems
 
 @Suite struct SWIMTests {
   /// A cluster in which a member that answers nobody is dead at once.

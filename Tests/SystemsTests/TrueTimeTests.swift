@@ -1,9 +1,10 @@
 import Engine
 import Foundation
 import Sessions
-import Systems
 import Testing
 import Wording
+
+@testable import Systems
 
 @Suite struct TrueTimeTests {
   /// X is 4 ms ahead, Y 4 ms behind, and both know that they may be wrong by 5 ms.

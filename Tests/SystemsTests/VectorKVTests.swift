@@ -1,9 +1,10 @@
 import Engine
 import Foundation
 import Sessions
-import Systems
 import Testing
 import Wording
+
+@testable import Systems
 
 @Suite struct VectorKVTests {
   /// Both sides of a cut write to the same key; then the network is whole again.

@@ -1,3 +1,4 @@
+import Conditions
 import Lessons
 
 /// What the screen has to know of a command by its name alone.

@@ -4,7 +4,7 @@ import Sessions
 import Wording
 
 /// The command line: what is typed, where the cursor is, and what was wrong with it.
-package struct Prompt: Hashable, Sendable {
+package struct Prompt: Equatable, Sendable {
   package var text: String
   /// In characters from the left.
   package var cursor: Int
@@ -93,8 +93,8 @@ package struct Prompt: Hashable, Sendable {
 
 /// A small list to choose from; a choice is a command line, which the prompt completes where it is
 /// unfinished.
-package struct Choice: Hashable, Sendable {
-  package struct Row: Hashable, Sendable {
+package struct Choice: Equatable, Sendable {
+  package struct Row: Equatable, Sendable {
     package var title: String
     package var detail: String
     /// What is run; ending in a blank it is put into the prompt.

@@ -1,4 +1,6 @@
 import Checkers
+import Conditions
+import Drawing
 import Engine
 import Lessons
 import Wording

@@ -1,3 +1,5 @@
+import Conditions
+import Drawing
 import Engine
 import Lessons
 import TUI
@@ -122,7 +124,7 @@ struct PanelFrame {
 }
 
 /// The room that a panel would like beside the cluster, with its frame.
-package struct PanelWish: Hashable, Sendable {
+package struct PanelWish: Equatable, Sendable {
   var size: Size
   /// The columns in which all of it can still be read.
   var leastWidth: Int

@@ -1,8 +1,9 @@
+import Drawing
 import TUI
 
 /// A small list to choose from, in the middle of the screen.
 package struct ChoicePane: Pane {
-  package struct Row: Hashable, Sendable {
+  package struct Row: Equatable, Sendable {
     package var title: String, detail: String
     package init(_ title: String, _ detail: String = "") { (self.title, self.detail) = (title, detail) }
   }

@@ -1,8 +1,9 @@
+import Drawing
 import TUI
 
 /// The keys, filtered by what is typed; or the card of what nodes can and cannot do.
 package struct HelpPane: Pane {
-  package struct Row: Hashable, Sendable {
+  package struct Row: Equatable, Sendable {
     package var keys: String, title: String
     /// The line that does the same now, or an example of one.
     package var command: String
@@ -133,7 +134,7 @@ package struct HelpPane: Pane {
     }
   }
   /// What the list has, from the top.
-  private enum Line: Hashable { case blank, heading(String), row(Int) }
+  private enum Line: Equatable { case blank, heading(String), row(Int) }
   private var lines: [Line] {
     rows.indices.flatMap { index -> [Line] in
       guard let heading = rows[index].heading else { return [.row(index)] }

@@ -1,3 +1,4 @@
+import Drawing
 import TUI
 
 /// How far a long piece of work is: a bar, what is done, and the key that stops it.

@@ -1,9 +1,10 @@
+import Drawing
 import TUI
 
 /// The start of the program as plain words: sections of rows, one of them selected.
-package struct MenuView: Hashable, Sendable {
+package struct MenuView: Equatable, Sendable {
   package enum Mark: Hashable, Sendable { case none, open, begun, done, broken }
-  package struct Row: Hashable, Sendable {
+  package struct Row: Equatable, Sendable {
     package var title: String
     /// A few words at the right: `8 min`, `step 4 of 8`, a date.
     package var note: String
@@ -18,7 +19,7 @@ package struct MenuView: Hashable, Sendable {
       (self.title, self.note, self.mark, self.about, self.details) = (title, note, mark, about, details)
     }
   }
-  package struct Section: Hashable, Sendable {
+  package struct Section: Equatable, Sendable {
     /// A section without a title is an offer, such as to resume.
     package var title: String
     package var rows: [Row]
@@ -36,7 +37,7 @@ package struct MenuView: Hashable, Sendable {
   package var status: String
   package var keys: [Key]
 
-  package struct Key: Hashable, Sendable {
+  package struct Key: Equatable, Sendable {
     package var key: String, label: String
     package init(_ key: String, _ label: String) { (self.key, self.label) = (key, label) }
   }

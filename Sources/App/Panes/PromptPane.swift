@@ -1,13 +1,14 @@
+import Drawing
 import TUI
 
 /// The command line at the bottom of its rect: what is typed, above it what may follow; where it is wrong,
 /// the reason in words in a box that points at the place.
 package struct PromptPane: Pane {
-  package struct Completion: Hashable, Sendable {
+  package struct Completion: Equatable, Sendable {
     package var text: String, detail: String
     package init(_ text: String, _ detail: String = "") { (self.text, self.detail) = (text, detail) }
   }
-  package struct Problem: Hashable, Sendable {
+  package struct Problem: Equatable, Sendable {
     /// Counted from 0, in characters of the text.
     package var offset: Int
     package var message: String

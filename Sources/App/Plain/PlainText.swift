@@ -1,7 +1,8 @@
+import Drawing
 import TUI
 
 /// How sentences become lines of a terminal that only prints: wrapped, and with signs that it has.
-package struct PlainText: Hashable, Sendable {
+package struct PlainText: Equatable, Sendable {
   /// In columns.
   package let width: Int
   package let isASCII: Bool

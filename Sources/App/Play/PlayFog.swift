@@ -1,18 +1,8 @@
+import Drawing
 import Engine
 import Sessions
 import TUI
 import Wording
-
-/// A node's own clock over a run: what it showed at each instant.
-struct OwnClock: Sendable {
-  private let changes: [ClockChange]
-
-  init(of id: NodeID, in world: any World) { changes = world.clockChanges(of: id) }
-  func reading(at instant: Instant) -> Instant {
-    let clock = changes.last { $0.instant <= instant }?.clock ?? LocalClock()
-    return clock.reading(at: instant)
-  }
-}
 
 extension Scene {
   /// The scene as one node can know it: its memory and its timers, in the time of its own clock.
@@ -129,15 +119,5 @@ extension Play {
   func isFoggy(_ prompt: Prompt) -> Bool {
     let verb = prompt.text.split(separator: " ").first.map(String.init) ?? ""
     return fog != nil && CommandTarget(of: verb) == .message
-  }
-}
-
-extension TraceEvent {
-  /// A node knows of its own events, but not of what never reached it.
-  func isKnown(to id: NodeID) -> Bool {
-    switch kind {
-    case .command, .lost, .violation: false
-    default: node == id
-    }
   }
 }

@@ -4,7 +4,7 @@ import TUI
 import Wording
 
 /// The list of keys, the card of the machine, or the palette of all commands, lying over a run.
-package struct Help: Hashable, Sendable {
+package struct Help: Equatable, Sendable {
   package var page: HelpPane.Page
   package var filter = ""
   package var selected = 0

@@ -1,11 +1,12 @@
+import Drawing
 import Engine
 import Sessions
 import TUI
 import Wording
 
 /// Why something is as it is, and where that came about.
-struct WhyAnswer: Hashable, Sendable {
-  enum Place: Hashable, Sendable { case record(Int), instant(Instant) }
+struct WhyAnswer: Equatable, Sendable {
+  enum Place: Equatable, Sendable { case record(Int), instant(Instant) }
   var sentence: String
   var place: Place?
 }

@@ -16,7 +16,7 @@ extension Consistency {
   }
 
   /// Where the value of a read comes from: the initial value of the key, or a write.
-  enum Source: Hashable { case initial, write(Int) }
+  enum Source: Equatable { case initial, write(Int) }
 
   /// The reads and writes of a history, in the form that the checks of this folder need. These checks refer
   /// to an access by its index in `all`.

@@ -53,7 +53,7 @@ package enum VersionOrder: String, Hashable, Sendable {
 }
 
 /// Why a history cannot be checked.
-package enum ConsistencyError: Error, Hashable, Sendable, CustomStringConvertible {
+package enum ConsistencyError: Error, Equatable, Sendable, CustomStringConvertible {
   /// The call with this index is neither a read nor a write.
   case notARegister(function: String, call: Int)
 

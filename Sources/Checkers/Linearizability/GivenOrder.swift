@@ -77,7 +77,7 @@ package struct OrderJudge {
   }
 
   /// Why an order or a claim is wrong. The numbers are indices of `operations`.
-  package enum Flaw: Hashable, Sendable {
+  package enum Flaw: Equatable, Sendable {
     /// There are not so many operations.
     case unknown(Int)
     /// It was refused, so it never took effect.
@@ -97,7 +97,7 @@ package struct OrderJudge {
   }
 
   /// An order with the value of the operation's key after each step, and its first flaw.
-  package struct Steps: Hashable, Sendable {
+  package struct Steps: Equatable, Sendable {
     package fileprivate(set) var values: [Value] = []
     /// The flaw, and the step at which it shows.
     package fileprivate(set) var flaw: Flaw?

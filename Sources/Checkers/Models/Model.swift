@@ -28,7 +28,7 @@ extension Model {
 }
 
 /// An operation that a model does not support.
-package enum ModelError: Error, Hashable, Sendable {
+package enum ModelError: Error, Equatable, Sendable {
   /// The model has no operation with this name.
   case unknownFunction(Call, model: ModelName)
   /// The argument or the result has the wrong form. `expected` describes the right one.

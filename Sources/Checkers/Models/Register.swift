@@ -2,7 +2,7 @@ import Engine
 
 /// The model of a register with `read`, `write` and `cas`, and of a log, which is a register whose
 /// writes append.
-struct Register: Model, Hashable {
+struct Register: Model, Equatable {
   enum Action: Hashable, Sendable {
     /// A read; nil when its result is unknown.
     case read(Value?)

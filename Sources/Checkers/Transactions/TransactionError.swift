@@ -1,8 +1,8 @@
 import Engine
 
 /// Why a history cannot be checked as transactions, and the call that shows it.
-package struct TransactionError: Error, Hashable, Sendable, CustomStringConvertible {
-  package enum Problem: Hashable, Sendable {
+package struct TransactionError: Error, Equatable, Sendable, CustomStringConvertible {
+  package enum Problem: Equatable, Sendable {
     case notATransaction(function: String)
     case notAList(Value)
     case notAnOperation(Value, of: Transactions.Kind)

@@ -41,7 +41,7 @@ struct Core: Sendable {
   var network: Network
   /// The number of messages of each kind that were sent on each link, at the index
   /// `(from * endpointCount + to) * sentKinds + kind`.
-  var sentCounts: UniqueBuffer<UInt32>
+  var sentCounts: Counters
   var flights = UniqueBuffer<InFlightMessage>(capacity: 16)
   /// The first free slot of `flights`; `UInt32.max` if there is none. The `message` of a free slot is the
   /// next free slot.
@@ -88,7 +88,7 @@ struct Core: Sendable {
     clocks = LocalClocks(count: roster.count)
     stamps = LogicalClocks(count: roster.count)
     network = Network(setup: setup, latency: latency, kinds: kinds)
-    sentCounts = UniqueBuffer(repeating: 0, count: roster.count * roster.count * sentKinds)
+    sentCounts = Counters(count: roster.count * roster.count * sentKinds)
     broken = Array(repeating: false, count: schema.guarantees.invariants.count)
     for node in 0..<nodeCount { schedule(.start, index: node, at: 0) }
   }

@@ -214,6 +214,7 @@ extension Core {
   }
 
   /// Lets a node go on with its waiting events after a handler.
+  @inline(never)
   mutating func goOnServing(_ index: Int) {
     isServing = false
     beginService(index)
@@ -253,6 +254,7 @@ extension Core {
   /// Sets a timer of a node.
   ///
   /// - Parameter delay: in microseconds of the node's own clock. A negative delay counts as 0.
+  @inline(never)
   mutating func setTimer(_ place: Int, of index: Int, delay: Int64) {
     let local = max(0, delay)
     let due = now.microseconds &+ (clocks.showTrueTime ? local : clocks[index].trueDelay(of: local))

@@ -219,7 +219,7 @@ extension Core {
   }
 
   private func sent(kind: Int, from: Int, to: Int) -> Int {
-    kind < sentKinds ? Int(sentCounts[(from * endpointCount + to) * sentKinds + kind]) : 0
+    kind < sentKinds ? sentCounts[(from * endpointCount + to) * sentKinds + kind] : 0
   }
 
   /// Carries out the faults that waited for a message to be sent.

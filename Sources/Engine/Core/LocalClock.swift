@@ -9,7 +9,7 @@
 /// keeps the instant at which it is due, whatever happens to the clock. A changed drift counts from the next
 /// time that the timer is set. The timers of real nodes are similar: they run on a monotonic clock, which
 /// nobody can set.
-public struct LocalClock: Hashable, Sendable {
+public struct LocalClock: Equatable, Sendable {
   /// The sum of all jumps and corrections, in microseconds, without the last slew. It is positive if the
   /// clock is ahead of true time.
   private var offset: Int64 = 0
@@ -96,7 +96,7 @@ enum ClockCorrection: Sendable {
 }
 
 /// A change of a node's clock, by a command or by the node: from `instant` on, its clock is `clock`.
-public struct ClockChange: Hashable, Sendable {
+public struct ClockChange: Equatable, Sendable {
   public let instant: Instant, node: NodeID, clock: LocalClock
   /// Whether the node itself changed its clock.
   public let isCorrection: Bool

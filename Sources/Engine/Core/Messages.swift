@@ -13,10 +13,10 @@ extension Core {
   /// - Parameters:
   ///   - content: where the content of the message is, as in `SentMessage.content`.
   ///   - kind: an index of `kinds`.
+  @inline(never)
   mutating func send(content: UInt32, kind: Int, from: Int, to: Int) {
     let cell = (from &* endpointCount &+ to) &* sentKinds &+ kind
-    let number = sentCounts[cell] &+ 1
-    sentCounts[cell] = number
+    let number = sentCounts.increment(cell)
     stamps.tick(from)
     let message = SentMessage(from: from, to: to, kind: kind, copy: 0, number: number, content: content)
     let place = UInt32(truncatingIfNeeded: trace.messages.count)

@@ -1,5 +1,5 @@
 /// How a directed link behaves: its delay, and how often it loses, duplicates and reorders messages.
-struct LinkRule: Hashable, Sendable {
+struct LinkRule: Equatable, Sendable {
   var delay: Delay
   var lossPPM = 0, duplicatePPM = 0, reorderPPM = 0
 

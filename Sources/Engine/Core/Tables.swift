@@ -129,14 +129,14 @@ extension Core {
 
   /// The row of a node in the table `nodes`. Goals read it after every event, so it is made without a whole
   /// `NodeView`.
-  func row(ofNode index: Int, _ inspection: Inspection) -> [Value] {
+  func row(ofNode index: Int, fields: [Value]) -> [Value] {
     let condition = nodes[index].condition, clock = clocks[index]
     let kernel: [Value] = [
       name(NodeID(index)), .bool(condition != .down), .bool(condition == .frozen), .bool(condition == .down),
       .time(clock.reading(at: now) - .zero), .time(clock.error(at: now)), .int(Int(stamps.lamport[index])),
       .clock(stamps.vector(of: index)),
     ]
-    return kernel + schema.nodeFields.map { inspection[$0.name]?.named(in: setup.roster) ?? .none }
+    return kernel + fields.map { $0.named(in: setup.roster) }
   }
 
   private func row(of view: MessageView) -> [Value] {

@@ -124,6 +124,6 @@ struct Trace: Sendable {
 }
 
 /// A change of the latest epoch that any node knows: from `instant` on, it is `epoch`.
-public struct EpochChange: Hashable, Sendable {
+public struct EpochChange: Equatable, Sendable {
   public let instant: Instant, epoch: Int
 }

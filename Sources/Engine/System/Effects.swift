@@ -60,11 +60,11 @@ public struct Effects<N: Node>: Sendable {
     request(.correct(.slew(whole, ppm: ppm)))
   }
 
-  @inline(__always)
   private mutating func request(_ effect: Effect<N>) {
     if count < requested.count { requested[count] = effect } else { requested.append(effect) }
     count &+= 1
   }
+  @inline(never)
   private mutating func request(_ effect: RareEffect) {
     rare.append(effect)
     request(.rare(rare.count - 1))
@@ -74,8 +74,14 @@ public struct Effects<N: Node>: Sendable {
   @inline(__always)
   mutating func clear() {
     count = 0
-    if !rare.isEmpty { rare.removeAll(keepingCapacity: true) }
+    if !rare.isEmpty { rare.clear() }
   }
+}
+
+extension [RareEffect] {
+  /// Not inlined, so that it is compiled once and not for each system.
+  @inline(never)
+  fileprivate mutating func clear() { removeAll(keepingCapacity: true) }
 }
 
 /// One request of a handler.

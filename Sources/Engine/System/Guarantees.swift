@@ -47,14 +47,14 @@ public enum HistoryGuarantee: String, Hashable, Sendable, CaseIterable {
 }
 
 /// The description of a recurrence, which is known without a run.
-public struct ProgressPropertySchema: Hashable, Sendable {
+public struct ProgressPropertySchema: Equatable, Sendable {
   public let name: String, gap: Duration
   public var promise: String { "\(name) at least every \(gap.text)" }
   public init(name: String, gap: Duration) { (self.name, self.gap) = (name, gap) }
 }
 
 /// What a system guarantees, and under which faults.
-public struct Guarantees: Hashable, Sendable {
+public struct Guarantees: Equatable, Sendable {
   /// Conditions on the nodes that hold after every event.
   public let invariants: [String]
   /// Guarantees about the history so far that hold at every moment.

@@ -24,7 +24,7 @@ package protocol Readable {
 
 /// What people, lessons and golden files can see of a node: a badge, such as its role, and its fields in
 /// order. The badge has at most five characters.
-public struct Inspection: Hashable, Sendable {
+public struct Inspection: Equatable, Sendable {
   public let badge: String
   public let tone: Tone
   public let fields: [Field]

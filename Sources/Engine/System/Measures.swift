@@ -47,7 +47,7 @@ public struct Series<S: System>: Sendable {
 }
 
 /// The description of a series, which is known without a run.
-public struct SeriesSchema: Hashable, Sendable {
+public struct SeriesSchema: Equatable, Sendable {
   public enum Unit: Hashable, Sendable { case perSecond, count, milliseconds }
   public let name: String, sentence: String, unit: Unit, chart: String
   public init(name: String, sentence: String, unit: Unit, chart: String) {

@@ -7,7 +7,7 @@ public indirect enum ValueType: Hashable, Sendable {
 }
 
 /// A field that a condition can read, with its type and a sentence for `netsplit inspect`.
-public struct FieldSchema: Hashable, Sendable {
+public struct FieldSchema: Equatable, Sendable {
   public let name: String, type: ValueType, sentence: String
   /// Whether only an observer who sees all nodes can know the field. Goals can use it, but the view of a
   /// single node never shows it.
@@ -23,7 +23,7 @@ public struct FieldSchema: Hashable, Sendable {
 }
 
 /// A claim of a node about the world outside the node. It can be compared with the truth.
-public enum Belief: Hashable, Sendable {
+public enum Belief: Equatable, Sendable {
   /// The node that the field names is up, and has this word in its field `role`.
   case role(String)
   /// No node has a later value in its field of the same name.
@@ -31,7 +31,7 @@ public enum Belief: Hashable, Sendable {
 }
 
 /// A table that a condition can read. `World.rows(of:)` returns the values of a row in the order of `fields`.
-public struct TableSchema: Hashable, Sendable {
+public struct TableSchema: Equatable, Sendable {
   public let name: String, sentence: String, fields: [FieldSchema]
   public init(_ name: String, _ sentence: String, _ fields: [FieldSchema]) {
     (self.name, self.sentence, self.fields) = (name, sentence, fields)
@@ -40,7 +40,7 @@ public struct TableSchema: Hashable, Sendable {
 }
 
 /// The syntax of a request for the command `op`, such as `write KEY VALUE`.
-public struct Usage: Hashable, Sendable {
+public struct Usage: Equatable, Sendable {
   public let kind: String, arguments: [String], sentence: String
   /// Whether a healthy system may refuse every such request, as a bank refuses to pay from an empty account.
   public let mayBeRefused: Bool
@@ -52,7 +52,7 @@ public struct Usage: Hashable, Sendable {
 }
 
 /// A parameter of a system, as the settings and the command `set` show it.
-public struct ParameterSchema: Hashable, Sendable {
+public struct ParameterSchema: Equatable, Sendable {
   public let name: String, type: ValueType, sentence: String
   /// The values that `set` accepts, in words: `100ms to 10s`.
   public let range: String
@@ -131,7 +131,7 @@ public final class Schema: Sendable {
 public enum Shape: String, Sendable { case ring, row, tiers, regions, tree }
 
 /// The description of a system: its name, its sources, and what the screen needs to show it.
-public struct SystemDescription: Hashable, Sendable {
+public struct SystemDescription: Equatable, Sendable {
   /// Lower-case words with dashes, such as `heartbeat-failover`.
   public let name: String
   /// The version of the system's behaviour. It is raised when the same commands no longer give the same run.

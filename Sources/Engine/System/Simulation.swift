@@ -19,7 +19,7 @@ public struct Simulation<S: System>: Sendable {
   private var latestEpoch = Int.min
   /// The function that executes events. It is created where the type of the system is known, so the compiler
   /// can specialise it. This makes it 5 to 20 times faster, also for callers that only know a `World`.
-  private let execution: @Sendable (inout Simulation, Instant, Int) -> Bool
+  private let execution: @Sendable (inout Simulation, Instant, Int) -> Void
 
   public init(_ system: S, setup: Setup) {
     self.init(system, setup: setup) { $0.executeAll(until: $1, mostEvents: $2) }
@@ -27,7 +27,7 @@ public struct Simulation<S: System>: Sendable {
 
   @_semantics("optimize.sil.specialize.generic.never")
   private init(
-    _ system: S, setup: Setup, execution: @escaping @Sendable (inout Simulation, Instant, Int) -> Bool
+    _ system: S, setup: Setup, execution: @escaping @Sendable (inout Simulation, Instant, Int) -> Void
   ) {
     let nodes = Self.nodes(of: setup)
     var system = system
@@ -50,10 +50,13 @@ public struct Simulation<S: System>: Sendable {
 
   public mutating func run(until end: Instant, mostEvents: Int) -> Bool {
     let execution = execution
-    return execution(&self, end, mostEvents)
+    core.makeUnique()
+    execution(&self, end, mostEvents)
+    core.skipOvertaken()
+    return core.isOver(until: end)
   }
 
-  private mutating func executeAll(until end: Instant, mostEvents: Int) -> Bool {
+  private mutating func executeAll(until end: Instant, mostEvents: Int) {
     makeUnique()
     let hasInvariants = !invariants.isEmpty
     while true {
@@ -63,12 +66,10 @@ public struct Simulation<S: System>: Sendable {
       // Invariants are checked after whole events, not between two handlers of the same event.
       if hasInvariants, core.pendingWork.isEmpty { checkInvariants() }
     }
-    core.skipOvertaken()
-    return core.isOver(until: end)
   }
 
+  /// Prepares the system's own parts for changes, as `Core.makeUnique` prepares the core.
   private mutating func makeUnique() {
-    core.makeUnique()
     processes.makeUnique()
     messages.makeUnique()
     timers.makeUnique()
@@ -205,15 +206,14 @@ public struct Simulation<S: System>: Sendable {
   @inline(never)
   private mutating func checkInvariants() {
     let running = running
-    for (index, invariant) in invariants.enumerated() where !core.broken[index] && !invariant.holds(running) {
-      core.recordViolation(of: index)
-    }
+    core.checkInvariants { [invariants] in invariants[$0].holds(running) }
   }
 
   // MARK: Commands
 
   public mutating func apply(_ command: Command, by origin: Origin) throws(CommandError) {
     try check(command)
+    core.makeUnique()
     makeUnique()
     var command = command
     // The text of a partition names every client, so the trace must have every client on a side as well.
@@ -232,7 +232,7 @@ public struct Simulation<S: System>: Sendable {
     do {
       try apply(command, by: origin)
     } catch {
-      makeUnique()
+      core.makeUnique()
       core.record(command, by: origin)
       core.recordRefusal(error)
     }
@@ -346,6 +346,12 @@ extension Core {
   @inline(never)
   private func readWrongClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
     (clocks[node].reading(at: now), clocks[node].counted(at: now))
+  }
+
+  /// Records each invariant that does not hold for the first time. `holds` gets its index.
+  @inline(never)
+  mutating func checkInvariants(_ holds: (Int) -> Bool) {
+    for index in broken.indices where !broken[index] && !holds(index) { recordViolation(of: index) }
   }
 
   /// Adds a timer that the node has not set before, and returns its index.

@@ -97,7 +97,7 @@ extension Simulation: World {
   }
   public func rows(of table: String) -> [[Value]]? {
     if table == "nodes" {
-      return (0..<core.nodeCount).map { core.row(ofNode: $0, processes[$0].node.inspection) }
+      return (0..<core.nodeCount).map { core.row(ofNode: $0, fields: processes[$0].node.fieldValues) }
     }
     if let rows = core.rows(of: table, in: self, held: { system.survivingWrites(in: replicas) }) {
       return rows

@@ -107,7 +107,7 @@ public struct MessageName: Hashable, Sendable {
 }
 
 /// The reason why a command was refused. `CommandError.sentence(in:)` has the wording.
-public enum CommandError: Error, Hashable, Sendable {
+public enum CommandError: Error, Equatable, Sendable {
   case isUp(NodeID), isDown(NodeID), isFrozen(NodeID), isNotFrozen(NodeID)
   case clientHasNoDisk(NodeID), clientIsNoNode(NodeID)
   case noTimer(NodeID, String, running: [String])

@@ -1,5 +1,5 @@
 /// An error in a text, with its place: `line:column: message`. The message says what was found and expected.
-public struct Diagnostic: Error, Hashable, Sendable, CustomStringConvertible {
+public struct Diagnostic: Error, Equatable, Sendable, CustomStringConvertible {
   /// The place of the error, counted from 1. Columns count characters.
   public var line: Int, column: Int
   public var message: String

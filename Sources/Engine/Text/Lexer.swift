@@ -1,5 +1,5 @@
 /// One token of a line, with its place.
-public struct Token: Hashable, Sendable {
+public struct Token: Equatable, Sendable {
   public enum Kind: Sendable { case bare, quoted, bar }
   public let kind: Kind
   /// The text of the token. For a quoted token, it has no quotes and no backslashes before quotes.
@@ -62,7 +62,7 @@ struct Lexer {
   }
 
   private mutating func advance() {
-    rest.removeFirst()
+    rest = rest.dropFirst()
     column += 1
   }
 

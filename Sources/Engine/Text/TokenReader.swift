@@ -1,5 +1,5 @@
 /// What can follow where a line ends: a word of the grammar, or a name that the program knows.
-public enum Continuation: Hashable, Sendable {
+public enum Continuation: Equatable, Sendable {
   case word(String)
   case endpoint, messageInFlight, operation, parameter, run, goal, table, panel
 }

@@ -65,6 +65,7 @@ struct ChunkedArray<Element: Sendable>: Sendable {
   mutating func makeUnique() { tail.makeUnique() }
 
   @inline(never)
+  @_semantics("optimize.sil.specialize.generic.never")
   private mutating func closeLeaf() {
     leaves.append(tail)
     filed += Self.leafSize

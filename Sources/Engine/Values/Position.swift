@@ -16,7 +16,7 @@ public struct Position: Hashable, Comparable, Sendable {
 }
 
 /// Something that happens at a position in a run.
-public struct Timed<Content: Hashable & Sendable>: Hashable, Sendable {
+public struct Timed<Content: Equatable & Sendable>: Equatable, Sendable {
   public var position: Position
   public var content: Content
   public init(_ position: Position, _ content: Content) {

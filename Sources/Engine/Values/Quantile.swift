@@ -147,7 +147,7 @@ extension Numerics {
 ///
 /// It is drawn by inverse transform sampling: one uniform random number gives one time, and a larger number
 /// never gives a shorter time.
-public enum Distribution: Hashable, Sendable {
+public enum Distribution: Equatable, Sendable {
   /// The times between independent events. `mean` must not be negative.
   case exponential(mean: Double)
   /// `sigma` is the standard deviation of the logarithm, and must not be negative. With 0.5, the 99th

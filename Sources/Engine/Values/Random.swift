@@ -1,7 +1,7 @@
 /// A random number generator: xoshiro256++, seeded by SplitMix64 from a run's seed and a stream's name.
 ///
 /// Source: Blackman & Vigna, "Scrambled Linear Pseudorandom Number Generators" (ACM TOMS 2021).
-public struct Random: RandomSource, Hashable, Sendable {
+public struct Random: RandomSource, Equatable, Sendable {
   private var a: UInt64, b: UInt64, c: UInt64, d: UInt64
 
   public init(state: (UInt64, UInt64, UInt64, UInt64)) { (a, b, c, d) = state }
@@ -30,7 +30,7 @@ public struct Random: RandomSource, Hashable, Sendable {
 /// A small random number generator. It seeds the streams, and draws the few numbers that a message needs.
 ///
 /// Source: Steele, Lea & Flood, "Fast Splittable Pseudorandom Number Generators" (OOPSLA 2014).
-public struct SplitMix64: RandomSource, Hashable, Sendable {
+public struct SplitMix64: RandomSource, Equatable, Sendable {
   static var step: UInt64 { 0x9e37_79b9_7f4a_7c15 }
   private var state: UInt64
   public init(state: UInt64) { self.state = state }

@@ -90,3 +90,6 @@ package struct Causality: Sendable {
     return nil
   }
 }
+
+/// The logical clock beside the events of the space-time diagram.
+package enum Stamps: String, CaseIterable, Hashable, Sendable { case none, lamport, vector }

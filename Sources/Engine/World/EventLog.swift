@@ -4,7 +4,7 @@
 /// as large as it is.
 ///
 /// Source: Fidge 1988, Mattern 1989.
-public struct EventLog: Hashable, Sendable {
+public struct EventLog: Equatable, Sendable {
   public static let fields = [
     FieldSchema(
       "kind", .symbol(["boot", "send", "receive", "lost", "timer", "serve", "note", "outcome", "violation"]),
@@ -46,7 +46,7 @@ public struct EventLog: Hashable, Sendable {
 }
 
 /// Computes vector stamps from the records of a trace, one after another.
-package struct VectorStamps: Hashable, Sendable {
+package struct VectorStamps: Equatable, Sendable {
   /// The latest stamp of each endpoint; empty if there are more than `LogicalClocks.vectorLimit`.
   private var vectors: [[Int]]
   private var carried: [MessageName: [Int]] = [:]

@@ -7,7 +7,7 @@ public struct NodeID: Hashable, Comparable, Sendable {
 }
 
 /// A client: an endpoint that sends requests to the system, and remembers the answers.
-public struct Client: Hashable, Sendable {
+public struct Client: Equatable, Sendable {
   public var name: String
   /// The name of the node that it asks first. The delay between the two is 1 ms until a command changes it.
   public var near: String
@@ -21,7 +21,7 @@ public struct Client: Hashable, Sendable {
 }
 
 /// A rack or region: a name that stands for all its members.
-public struct Group: Hashable, Sendable {
+public struct Group: Equatable, Sendable {
   public enum Kind: String, Sendable { case region, rack }
   public var kind: Kind
   public var name: String
@@ -32,7 +32,7 @@ public struct Group: Hashable, Sendable {
 }
 
 /// The nodes, clients and groups of a run, by name.
-public struct Roster: Hashable, Sendable {
+public struct Roster: Equatable, Sendable {
   public var nodes: [String]
   public var clients: [Client]
   public var groups: [Group]
@@ -60,7 +60,7 @@ public struct Roster: Hashable, Sendable {
 
 /// What a world is created from in addition to its system: who takes part, and the seed of all random
 /// numbers.
-public struct Setup: Hashable, Sendable {
+public struct Setup: Equatable, Sendable {
   public var seed: UInt64
   public var roster: Roster
   public init(seed: UInt64, roster: Roster) { (self.seed, self.roster) = (seed, roster) }

@@ -1,5 +1,5 @@
 /// The content of a trace record, as data. The module `Wording` turns it into sentences.
-public enum TraceContent: Hashable, Sendable {
+public enum TraceContent: Equatable, Sendable {
   case command(Command)
   /// The command of the record right before this one was refused.
   case refusal(CommandError, of: Command)
@@ -41,8 +41,8 @@ public enum LossReason: UInt8, Hashable, Sendable, CaseIterable {
 
 /// The content of a message: a name, and the values that it carries. Its `description`, such as
 /// `heartbeat epoch=2`, is the same in all files.
-public struct Payload: Hashable, Sendable, CustomStringConvertible {
-  public struct Part: Hashable, Sendable {
+public struct Payload: Equatable, Sendable, CustomStringConvertible {
+  public struct Part: Equatable, Sendable {
     public let label: String?, value: Value
     public init(_ label: String?, _ value: Value) { (self.label, self.value) = (label, value) }
   }
@@ -67,24 +67,33 @@ public struct Payload: Hashable, Sendable, CustomStringConvertible {
 /// such as `suspects n2, silent for 1.2 s`.
 ///
 /// Nodes and times are kept as values. They get their names and units only when somebody reads the note.
-public struct Note: Hashable, Sendable, ExpressibleByStringInterpolation {
-  public enum Part: Hashable, Sendable { case text(String), value(Value) }
+public struct Note: Equatable, Sendable, ExpressibleByStringInterpolation {
+  public enum Part: Equatable, Sendable { case text(String), value(Value) }
   public private(set) var parts: [Part] = []
 
+  @inline(never)
   public init(stringLiteral text: String) { parts = [.text(text)] }
   public init(stringInterpolation: StringInterpolation) { parts = stringInterpolation.parts }
 
+  /// Its functions are not inlined, because they would be compiled again for each part of each note.
   public struct StringInterpolation: StringInterpolationProtocol {
     fileprivate var parts: [Part] = []
     public init(literalCapacity: Int, interpolationCount: Int) {}
+    @inline(never)
     public mutating func appendLiteral(_ literal: String) { append(literal) }
+    @inline(never)
     public mutating func appendInterpolation(_ node: NodeID) { parts.append(.value(.node(node))) }
+    @inline(never)
     public mutating func appendInterpolation(_ time: Duration) { parts.append(.value(.time(time))) }
+    @inline(never)
     public mutating func appendInterpolation(_ value: Value) { parts.append(.value(value)) }
+    @inline(never)
     public mutating func appendInterpolation(_ other: Note) { parts += other.parts }
+    @inline(never)
     public mutating func appendInterpolation(_ content: some CustomStringConvertible) {
       append(content.description)
     }
+    @inline(never)
     private mutating func append(_ text: String) {
       if text.isEmpty { return }
       if case .text(let before)? = parts.last {

@@ -236,7 +236,7 @@ public struct LinkView: Sendable {
 }
 
 /// One record of the trace with its content.
-public struct TraceView: Hashable, Sendable {
+public struct TraceView: Equatable, Sendable {
   public enum Kind: String, Sendable {
     case command, boot, send, receive, lost, timer, serve, reply, note, violation, outcome
   }
@@ -271,7 +271,7 @@ public struct TraceView: Hashable, Sendable {
 }
 
 /// One record of the trace without its content. It is far cheaper, and enough for pictures of many records.
-public struct TraceEvent: Hashable, Sendable {
+public struct TraceEvent: Equatable, Sendable {
   public let index: Int, time: Instant, kind: TraceView.Kind
   /// The node or client of the event, and the other end if the event is about a message.
   public let node: NodeID?, other: NodeID?
@@ -295,10 +295,10 @@ public struct TraceEvent: Hashable, Sendable {
 }
 
 /// One operation of a client, with its request and its answer.
-public struct Operation: Hashable, Sendable {
+public struct Operation: Equatable, Sendable {
   /// `pending`: there is no answer yet. `unknown`: the answer says that the operation may have taken effect,
   /// or the client has crashed.
-  public enum Status: Hashable, Sendable {
+  public enum Status: Equatable, Sendable {
     case pending, ok, refused, timeout, unknown
     case other(String)
     public var text: String {

@@ -1,6 +1,6 @@
 /// The words that the screen uses and that people may not know.
 package enum Glossary {
-  package struct Entry: Hashable, Sendable {
+  package struct Entry: Equatable, Sendable {
     package let word: String
     /// Other forms, and how the screen shortens it.
     package let forms: [String]

@@ -78,7 +78,7 @@ package enum LessonFile {
 }
 
 /// The reason why a lesson file cannot be used. `lines` is the error message.
-package enum LessonFileError: Error, Hashable, Sendable {
+package enum LessonFileError: Error, Equatable, Sendable {
   case file(TextFileError)
   /// The path of the file, and the errors in its text in the order of the lines.
   case lesson(String, [Diagnostic])

@@ -71,10 +71,10 @@ package struct LessonPlaces: Sendable {
 ///
 /// The shelf reads only the front matter of each file. `lesson(_:)` reads a whole lesson.
 package struct LessonShelf: Sendable {
-  package struct Translation: Hashable, Sendable {
+  package struct Translation: Equatable, Sendable {
     package let lang: String, path: String
   }
-  package struct Entry: Hashable, Sendable {
+  package struct Entry: Equatable, Sendable {
     package let path: String
     /// The translations of this lesson.
     package let translations: [Translation]

@@ -3,8 +3,8 @@ import Sessions
 
 /// A summary of a finished lesson, made from its text: the start, the terms, the right answers with their
 /// reasons, the solutions of the goals, and the goals that are left to try.
-package struct ReferenceCard: Hashable, Sendable {
-  package enum Line: Hashable, Sendable {
+package struct ReferenceCard: Equatable, Sendable {
+  package enum Line: Equatable, Sendable {
     case heading(String)
     /// Prose, which may contain Markdown emphasis.
     case text(String)

@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 
 /// Parses front matter with lines of the form `key: scalar` and `key: [a, b]`. Scalars are kept as text.
@@ -66,7 +67,7 @@ struct FrontMatter {
   }
 
   private static func uncommented(_ line: String) -> String {
-    String(split(" " + line, at: " #")[0].dropFirst())
+    line.contains("#") ? String(split(" " + line, at: " #")[0].dropFirst()) : line
   }
   /// Splits a text outside of quotes. A quote counts only where a value begins, so `Little's law` has none.
   private static func split(_ text: String, at separator: String) -> [String] {

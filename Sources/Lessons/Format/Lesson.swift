@@ -1,8 +1,9 @@
+import Conditions
 import Engine
 import Sessions
 
 /// A lesson without errors. All names are resolved, and all conditions are checked.
-package struct Lesson: Hashable, Sendable {
+package struct Lesson: Equatable, Sendable {
   package var header: Header
   package var scenario: Scenario
   /// The steps in the order of the file, which is the order of play unless a branch leads elsewhere.
@@ -27,7 +28,7 @@ package struct Lesson: Hashable, Sendable {
 }
 
 /// The front matter of a lesson.
-package struct Header: Hashable, Sendable {
+package struct Header: Equatable, Sendable {
   package var id: String, title: String
   package var chapter: Int, minutes: Int
   /// The ids of lessons that the learner should do first. This is advice, and never locks a lesson.
@@ -40,7 +41,7 @@ package struct Header: Hashable, Sendable {
 }
 
 /// A section of a lesson, which is shown as one or more pages.
-package struct Step: Hashable, Sendable {
+package struct Step: Equatable, Sendable {
   /// The id must never change, because saved progress and translations refer to it.
   package var id: String, title: String
   package var line: Int
@@ -49,11 +50,11 @@ package struct Step: Hashable, Sendable {
 }
 
 /// One paragraph or fence, and the line where it begins.
-package struct Block: Hashable, Sendable {
+package struct Block: Equatable, Sendable {
   package var line: Int
   package var content: Content
 
-  package enum Content: Hashable, Sendable {
+  package enum Content: Equatable, Sendable {
     case scenario
     case say(Paragraph), show(Layout), run(ScriptedRun), predict(Question), act(Allowed), await(Await)
     case goal(Goal), watch(Watch), hint(Hints), branch([Branch]), contrast(ReplayWithChange), quiz(Question)
@@ -81,8 +82,8 @@ extension Block.Content {
 }
 
 /// A paragraph of prose. Its spans mark terms, code and live values.
-package struct Paragraph: Hashable, Sendable {
-  package enum Span: Hashable, Sendable {
+package struct Paragraph: Equatable, Sendable {
+  package enum Span: Equatable, Sendable {
     case plain(String)
     /// A term that the lesson's reference card lists.
     case term(String)
@@ -96,7 +97,7 @@ package struct Paragraph: Hashable, Sendable {
 }
 
 /// The content of the screen besides the diagram.
-package struct Layout: Hashable, Sendable {
+package struct Layout: Equatable, Sendable {
   /// The fields of nodes that their cards show.
   package var fields: [String] = []
   /// False gives the cluster's place to the first panel; nil if it says nothing of that.
@@ -136,18 +137,15 @@ package struct Layout: Hashable, Sendable {
 }
 
 /// A column of the table of runs, with its heading and the condition that is evaluated in each run.
-package struct RunColumn: Hashable, Sendable {
+package struct RunColumn: Equatable, Sendable {
   package var name: String, condition: CheckedCondition
 }
 
 /// Who judges the clients' answers. The learner sees no verdict of the program before their own is right.
 package enum Judge: String, CaseIterable, Hashable, Sendable { case learner, program }
 
-/// The logical clock beside the events of the space-time diagram.
-package enum Stamps: String, CaseIterable, Hashable, Sendable { case none, lamport, vector }
-
 /// A run that plays by itself from the scenario's start and is then bookmarked under its name.
-package struct ScriptedRun: Hashable, Sendable {
+package struct ScriptedRun: Equatable, Sendable {
   package var name: String
   /// The commands of the run. It ends at the script's `until`, or else when the learner goes on.
   package var script: Script
@@ -156,8 +154,8 @@ package struct ScriptedRun: Hashable, Sendable {
 }
 
 /// A question with one right option, used as a prediction before a run or as a quiz.
-package struct Question: Hashable, Sendable {
-  package struct Option: Hashable, Sendable {
+package struct Question: Equatable, Sendable {
+  package struct Option: Equatable, Sendable {
     package var text: String
     package var isRight: Bool
     /// The reason why the right option is right, or a world in which the wrong option would be right.
@@ -169,7 +167,7 @@ package struct Question: Hashable, Sendable {
     package var number = 1
   }
   /// A word, usually a number, and its replacement when the question returns for review.
-  package struct Swap: Hashable, Sendable {
+  package struct Swap: Equatable, Sendable {
     package var from: String, to: String
   }
   package var id: String, prompt: String
@@ -179,7 +177,7 @@ package struct Question: Hashable, Sendable {
 }
 
 /// The commands that the learner may use in a step.
-package struct Allowed: Hashable, Sendable {
+package struct Allowed: Equatable, Sendable {
   /// The names of the allowed commands. An empty list allows all.
   package var commands: [String] = []
   /// The name of a new run that begins at the scenario's start; nil continues the present run.
@@ -194,8 +192,8 @@ package struct Allowed: Hashable, Sendable {
 }
 
 /// Waits until a condition holds.
-package struct Await: Hashable, Sendable {
-  package struct Timeout: Hashable, Sendable {
+package struct Await: Equatable, Sendable {
+  package struct Timeout: Equatable, Sendable {
     package var after: Duration, step: String
   }
   package var condition: CheckedCondition
@@ -203,8 +201,8 @@ package struct Await: Hashable, Sendable {
 }
 
 /// A state that the learner must bring about in the simulation. All parts must hold at the same time.
-package struct Goal: Hashable, Sendable {
-  package struct Part: Hashable, Sendable {
+package struct Goal: Equatable, Sendable {
+  package struct Part: Equatable, Sendable {
     package var label: String, condition: CheckedCondition
     package var line: Int
   }
@@ -216,31 +214,31 @@ package struct Goal: Hashable, Sendable {
 }
 
 /// Pauses the run and shows a sentence when the condition first holds.
-package struct Watch: Hashable, Sendable {
+package struct Watch: Equatable, Sendable {
   package var label: String, condition: CheckedCondition, sentence: String
 }
 
 /// Hints that the learner gets one at a time.
-package struct Hints: Hashable, Sendable {
+package struct Hints: Equatable, Sendable {
   /// The condition for offering the hints; nil offers them at any time.
   package var condition: CheckedCondition?
   package var ladder: [String]
 }
 
 /// A possible next step. The first branch whose condition holds is taken.
-package struct Branch: Hashable, Sendable {
+package struct Branch: Equatable, Sendable {
   package var condition: CheckedCondition, step: String
 }
 
 /// A second run with the same scenario, seed and commands, but with one setting changed.
-package struct ReplayWithChange: Hashable, Sendable {
+package struct ReplayWithChange: Equatable, Sendable {
   package var original: String, name: String
   package var command: Command
 }
 
 /// Commands that reach a goal from the scenario's start. A goal that reads bookmarked runs has one solution
 /// for each of those runs, and they are played one after the other.
-package struct Solution: Hashable, Sendable {
+package struct Solution: Equatable, Sendable {
   package var goal: String
   package var script: Script
   /// Commands that change only the view. The line `2s fog n3` becomes `fog` at 2 s.

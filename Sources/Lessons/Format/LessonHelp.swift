@@ -1,3 +1,5 @@
+import Conditions
+
 /// The help text on writing lessons. It is made from the tables that the parser and the checker use.
 package enum LessonHelp {
   /// Returns the text in lines of at most `width` columns. Only a single long word can exceed the width.

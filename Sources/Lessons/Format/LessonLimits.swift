@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Sessions
 
@@ -7,16 +8,6 @@ package enum LessonLimits {
   package static let bytes = 1 << 20, steps = 200, paragraph = 4_000
   /// The maximum number of words between two actions of the learner.
   package static let words = 60
-  /// The maximum number of syntax nodes in a condition, and of nested levels.
-  package static let conditionSize = 2_000, conditionDepth = 64
-  /// The maximum number of events for a query over pairs of events.
-  package static let pairedEvents = 4_000
-  /// The maximum number of combinations of rows that queries inside each other may go through. A table that
-  /// grows with the run counts as `usualRows` rows.
-  package static let combinations = 1_000_000, usualRows = 100
-  /// The maximum number of steps of one evaluation of a condition, and of all its evaluations in a run. A
-  /// step is the value of one part for one row. A condition that needs more has no value.
-  package static let evaluationSteps = 10_000_000, runSteps = 400_000_000
   /// The maximum number of columns in the table of runs, and of characters in the name of a column.
   package static let columns = 8, columnName = 16
   /// The maximum length of a run that a lesson plays, in simulated time.
@@ -34,9 +25,10 @@ package enum LessonLimits {
     "a scenario: \(TextLimits.nodes) nodes, \(TextLimits.clients) clients, \(TextLimits.groups) regions and "
       + "racks, \(TextLimits.commands) commands",
     "a run: \(runTime.text) of simulated time, \(events) events",
-    "a condition: \(conditionSize) parts, \(conditionDepth) levels, "
-      + "pairs of the first \(pairedEvents) events, \(combinations) combinations of rows, "
-      + "\(evaluationSteps) steps",
+    "a condition: \(ConditionLimits.size) parts, \(ConditionLimits.depth) levels, "
+      + "pairs of the first \(ConditionLimits.pairedEvents) events, "
+      + "\(ConditionLimits.combinations) combinations of rows, "
+      + "\(ConditionLimits.evaluationSteps) steps",
     "a table of runs: \(columns) columns, \(columnName) characters in the name of one",
   ]
 }

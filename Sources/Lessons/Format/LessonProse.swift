@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 
 /// Parses paragraphs of prose, and questions with their options.

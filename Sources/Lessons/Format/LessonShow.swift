@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 
 /// Parses the `show` fence, which chooses what is on the screen.

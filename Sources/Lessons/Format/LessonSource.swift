@@ -2,7 +2,7 @@ import Engine
 
 /// The parts of a lesson file before their content is parsed: front matter, steps, paragraphs and fences.
 struct LessonSource {
-  struct Line: Hashable, Sendable {
+  struct Line: Equatable, Sendable {
     let number: Int, text: String
   }
   struct Fence {
@@ -42,7 +42,8 @@ struct LessonSource {
 
   /// Reads only the front matter, which is all that a list of lessons needs.
   init(headerOf lines: [String]) {
-    var rest = lines.enumerated().map { Line(number: $0 + 1, text: $1) }[...]
+    let end = lines.dropFirst().firstIndex { $0.trimmed == "---" } ?? lines.count
+    var rest = lines.prefix(end + 1).enumerated().map { Line(number: $0 + 1, text: $1) }[...]
     readFrontMatter(&rest)
     reportUnseen(frontMatter)
   }

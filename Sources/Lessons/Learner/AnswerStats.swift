@@ -1,20 +1,20 @@
 /// Statistics on all answers ever given: the chosen options, and how sure and how right they were.
-package struct AnswerStats: Hashable, Sendable {
+package struct AnswerStats: Equatable, Sendable {
   /// A question, either in its lesson or in the review, because the two are counted separately.
-  package struct Question: Hashable, Sendable {
+  package struct Question: Equatable, Sendable {
     package let lesson: String, question: String
     package let isReview: Bool
     /// The options that were chosen at least once, ordered by their numbers.
     package var options: [Option] = []
   }
-  package struct Option: Hashable, Sendable {
+  package struct Option: Equatable, Sendable {
     package let option: Int
     package let isRight: Bool
     /// How often the option was chosen, by confidence: as a guess, as "think so", and with certainty.
     package var counts = [0, 0, 0]
   }
   /// The number of right answers among all answers of one confidence.
-  package struct Calibration: Hashable, Sendable {
+  package struct Calibration: Equatable, Sendable {
     package let sure: Int
     package var right = 0, count = 0
     /// The percentage of right answers, rounded; nil without answers.

@@ -1,7 +1,7 @@
 import Sessions
 
 /// What the learner has said of a run. A new claim replaces an earlier one about the same thing.
-struct Claims: Hashable, Sendable {
+struct Claims: Equatable, Sendable {
   /// The claims in the order in which their subjects were first spoken of.
   private(set) var all: [JudgedClaim] = []
 

@@ -1,8 +1,9 @@
+import Conditions
 import Engine
 import Sessions
 
 /// An event that changed whether a part of a goal holds.
-package struct PartChange: Hashable, Sendable {
+package struct PartChange: Equatable, Sendable {
   package let instant: Instant
   /// The index of the event's record in the trace; nil if the event left no record.
   package let record: Int?
@@ -11,7 +12,7 @@ package struct PartChange: Hashable, Sendable {
 }
 
 /// The changes of one part of a goal in the run up to now.
-package struct PartChanges: Hashable, Sendable {
+package struct PartChanges: Equatable, Sendable {
   package let label: String
   package let holds: Bool
   /// The first and the last event that changed the part; nil if none did.
@@ -19,7 +20,7 @@ package struct PartChanges: Hashable, Sendable {
   /// The other runs that the part reads, if any. No event of this run changes such a part.
   package let asked: AskedRuns?
 
-  package enum AskedRuns: Hashable, Sendable {
+  package enum AskedRuns: Equatable, Sendable {
     case run(String), bookmarks
   }
 }

@@ -2,8 +2,8 @@ import Engine
 import Sessions
 
 /// The part of a step that is on the screen at one time: some prose, and at most one task.
-package struct Page: Hashable, Sendable {
-  package enum Task: Hashable, Sendable {
+package struct Page: Equatable, Sendable {
+  package enum Task: Equatable, Sendable {
     /// The learner only reads.
     case read
     /// A prediction is scored by the run that follows, and a quiz at once.

@@ -4,7 +4,7 @@ import Engine
 ///
 /// It reads no file and no clock. The code that writes the file must keep a copy of one that is damaged.
 package struct Progress: Hashable, Sendable {
-  package enum State: Hashable, Sendable {
+  package enum State: Equatable, Sendable {
     case untouched
     case at(step: String)
     case done

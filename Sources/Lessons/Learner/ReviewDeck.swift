@@ -4,9 +4,9 @@
 /// of finished lessons or a number of days, whichever comes first, and both numbers grow with the rung. A
 /// right answer then moves the question one rung up, and a wrong one moves it back to the lowest. After the
 /// highest rung it does not return. The deck reads no clock: the caller passes the day.
-package struct ReviewDeck: Hashable, Sendable {
+package struct ReviewDeck: Equatable, Sendable {
   /// A question with the last answer to it.
-  package struct Card: Hashable, Sendable {
+  package struct Card: Equatable, Sendable {
     package var answer: Progress.Answer
     package var rung = 0
     /// How many other lessons were finished since the answer.

@@ -1,10 +1,11 @@
+import Conditions
 import Engine
 
 /// A question as the review asks it. The scenario's nodes and clients have other names and the options have
 /// another order, so that the learner thinks and does not just recognise the answer.
 ///
 /// The same lesson, question and rung give the same variant.
-package struct ReviewVariant: Hashable, Sendable {
+package struct ReviewVariant: Equatable, Sendable {
   package let question: Question
   /// The index in the lesson for each option that is shown.
   private let order: [Int]
@@ -45,7 +46,7 @@ package struct ReviewVariant: Hashable, Sendable {
 
 /// A mapping from names to other names. It replaces whole words, and each new name stands for only one old
 /// name, so that a statement stays true.
-struct Renaming: Hashable, Sendable {
+struct Renaming: Equatable, Sendable {
   private var names: [String: String] = [:]
   /// The new letters for nodes such as `n1`. The numbers stay, because it often matters which is the lowest.
   private var letters: [String: String] = [:]

@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Sessions
 
@@ -5,7 +6,7 @@ import Sessions
 ///
 /// The columns of a bookmarked run are evaluated once. This replays the run, unless it is the present one.
 package struct RunTable: Sendable {
-  package struct Row: Hashable, Sendable {
+  package struct Row: Equatable, Sendable {
     package var name: String
     /// One value for each column.
     package var values: [Value]

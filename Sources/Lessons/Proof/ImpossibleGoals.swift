@@ -1,8 +1,9 @@
+import Conditions
 import Engine
 import Sessions
 
 /// A setting under which a goal cannot be reached, whatever happens.
-package struct ImpossibleUnder: Hashable, Sendable {
+package struct ImpossibleUnder: Equatable, Sendable {
   /// The command that changes the setting. It is always a `set` command.
   package var command: Command
   /// The command as the lesson writes it, with one blank between two words.
@@ -11,7 +12,7 @@ package struct ImpossibleUnder: Hashable, Sendable {
 }
 
 /// A script of faults that reaches a goal although the lesson calls the goal impossible.
-package struct Counterexample: Hashable, Sendable {
+package struct Counterexample: Equatable, Sendable {
   /// The seed of the fault plan from which the script was made.
   package let seed: UInt64
   /// The timed commands. Unnecessary ones have been removed.

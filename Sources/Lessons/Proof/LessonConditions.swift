@@ -1,8 +1,9 @@
+import Conditions
 import Engine
 import Sessions
 
 /// The present value of a condition on the page or in its step, as an author sees it.
-package struct LiveCondition: Hashable, Sendable {
+package struct LiveCondition: Equatable, Sendable {
   package enum Kind: String, Sendable { case goal, await, watch, hint, branch, truth }
   package let kind: Kind
   /// The label of a goal's part or of a watch, the step of a branch, or the text of an option.

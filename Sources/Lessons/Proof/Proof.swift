@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Sessions
 
@@ -8,7 +9,7 @@ package enum Proof {
   package static let seeds: Range<UInt64> = 0..<200
 
   /// One claim of a lesson, and what the simulation says about it.
-  package struct Finding: Hashable, Sendable {
+  package struct Finding: Equatable, Sendable {
     /// The line of the claim in the lesson.
     package let line: Int
     /// The fence of the claim, such as `goal g1`.

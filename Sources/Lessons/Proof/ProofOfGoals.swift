@@ -50,7 +50,7 @@ extension ProofWalk {
 
   // MARK: reached by its solution
 
-  private enum Act: Hashable {
+  private enum Act: Equatable {
     case command(Command), view(String), claim(Claim), bookmark(String)
   }
 

@@ -10,20 +10,20 @@ import Engine
 /// Source: Gray & Lamport, "Consensus on Transaction Commit", TODS 31(1), 2006, section 4. The ballots are
 /// those of Lamport, "Paxos Made Simple", 2001.
 extension TwoPhaseCommit.Server {
-  package typealias Transfer = TwoPhaseCommit.Transfer
-  package typealias State = TwoPhaseCommit.State
+  typealias Transfer = TwoPhaseCommit.Transfer
+  typealias State = TwoPhaseCommit.State
 
-  package struct Proposal: Hashable, Sendable, CustomStringConvertible {
+  struct Proposal: Equatable, Sendable, CustomStringConvertible {
     let transfer: Transfer, decision: State, ballot: Int
-    package var description: String { "\(transfer) \(decision.rawValue) in ballot \(ballot)" }
+    var description: String { "\(transfer) \(decision.rawValue) in ballot \(ballot)" }
   }
   /// What a member has promised and accepted about a transfer.
-  package struct Promise: Sendable, CustomStringConvertible {
+  struct Promise: Sendable, CustomStringConvertible {
     let transfer: Transfer
     /// The highest ballot that it has heard of. It accepts nothing in a lower one.
     var ballot = 0
     var accepted: Proposal?
-    package var description: String { accepted.map { "\($0)" } ?? "\(transfer) in ballot \(ballot)" }
+    var description: String { accepted.map { "\($0)" } ?? "\(transfer) in ballot \(ballot)" }
   }
   /// A ballot that this member has begun.
   struct Ballot: Sendable {

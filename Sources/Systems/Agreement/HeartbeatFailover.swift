@@ -13,16 +13,16 @@ import Engine
 /// `majority`; there the newest log among a majority is chosen. To refuse a vote to an older log is Raft's
 /// rule (Ongaro & Ousterhout, 2014, 5.4.1). `alone` is what failover scripts for two nodes do.
 /// Left out: Raft's log rules. A new primary sends its whole log.
-package struct HeartbeatFailover: System {
-  package enum Rule: String, CaseIterable, Sendable { case alone, majority }
-  package var rule = Rule.alone
-  package var heartbeat = Duration.milliseconds(200)
-  package var promoteAfter = Duration.milliseconds(600)
-  package var persist = true
-  package var dedupe = true
+struct HeartbeatFailover: System {
+  enum Rule: String, CaseIterable, Sendable { case alone, majority }
+  var rule = Rule.alone
+  var heartbeat = Duration.milliseconds(200)
+  var promoteAfter = Duration.milliseconds(600)
+  var persist = true
+  var dedupe = true
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "heartbeat-failover", version: 2, title: "A primary and its heirs",
     summary: "n1 leads and sends heartbeats; who misses them long enough takes over.",
     sources: [
@@ -34,9 +34,9 @@ package struct HeartbeatFailover: System {
     clients: [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")],
     examples: ["write cart book", "write cart lamp", "read cart"], epoch: "epoch",
     leader: "primary", strip: "log", firstVoter: 0)
-  package static let latency = Duration.milliseconds(20)
-  package static let keepsOnlyLastWrite = false
-  package static let parameters: [Parameter<HeartbeatFailover>] = [
+  static let latency = Duration.milliseconds(20)
+  static let keepsOnlyLastWrite = false
+  static let parameters: [Parameter<HeartbeatFailover>] = [
     .choice("rule", \.rule, "who decides on a new primary, and when a write is ok"),
     .time(
       "heartbeat", \.heartbeat, .milliseconds(10)...(.seconds(60)), "how often the primary says that it lives"
@@ -47,7 +47,7 @@ package struct HeartbeatFailover: System {
     .flag("persist", \.persist, "whether a restarted node reads its disk"),
     .flag("dedupe", \.dedupe, "whether a write that arrives again is written only once"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("at most one node was made primary in each epoch") { servers in
       var reigns: [Int] = []
       for index in servers.indices where servers[index].role == .primary {
@@ -57,8 +57,8 @@ package struct HeartbeatFailover: System {
       return true
     }
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+  static let eventualInvariants = [
     Invariant<Server>("there is one primary, and nobody wants to replace it") { servers in
       servers.count { $0.role == .primary } == 1 && !servers.contains { $0.role == .candidate }
     },
@@ -66,7 +66,7 @@ package struct HeartbeatFailover: System {
       servers.allSatisfy { $0.disk.log == servers.first?.disk.log }
     },
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     switch power {
     case .first:
       let disk = Server.Disk(epoch: 1, followed: 1, votedFor: nodes.first, log: [])
@@ -77,9 +77,9 @@ package struct HeartbeatFailover: System {
       return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk(), primary: nil)
     }
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func epoch(of node: Server) -> Int? { node.disk.epoch }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.settings = self }
+  func epoch(of node: Server) -> Int? { node.disk.epoch }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // A running primary serves its own log. If it crashes, a log of the latest epoch will be served.
     let latest = replicas.compactMap { $0.disk?.followed }.max() ?? 0
     var numbers: [Int] = []
@@ -92,12 +92,12 @@ package struct HeartbeatFailover: System {
     return .numbers(numbers)
   }
   /// A read returns the list of all values that were written to the key, so this list is empty.
-  package static func initial(of key: String) -> Value { .list([]) }
+  static func initial(of key: String) -> Value { .list([]) }
 
-  package struct Server: Node {
-    package typealias Request = KeyValueRequest
-    package enum Role: String, Sendable { case primary, backup, candidate }
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = KeyValueRequest
+    enum Role: String, Sendable { case primary, backup, candidate }
+    enum Message: NamedKinds {
       case heartbeat(epoch: Int, count: Int, round: Int)
       case copy(epoch: Int, index: Int, entry: Entry)
       /// The whole log of a new primary, or of a primary whose backup lacks entries.
@@ -106,8 +106,8 @@ package struct HeartbeatFailover: System {
       case have(epoch: Int, count: Int, round: Int)
       case ask(epoch: Int, followed: Int, count: Int)
       case vote(epoch: Int)
-      package static var kinds: [String] { ["heartbeat", "copy", "log", "have", "ask", "vote"] }
-      package var kind: Int {
+      static var kinds: [String] { ["heartbeat", "copy", "log", "have", "ask", "vote"] }
+      var kind: Int {
         switch self {
         case .heartbeat: 0
         case .copy: 1
@@ -118,21 +118,21 @@ package struct HeartbeatFailover: System {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case heartbeat, promote }
-    package struct Disk: Sendable {
-      package var epoch = 0
+    enum Timer: String, CaseIterable, NamedKinds { case heartbeat, promote }
+    struct Disk: Sendable {
+      var epoch = 0
       /// The epoch of the primary from which this log comes.
-      package var followed = 0
-      package var votedFor: NodeID?
-      package var log: [Entry] = []
+      var followed = 0
+      var votedFor: NodeID?
+      var log: [Entry] = []
     }
     /// A request that is answered as soon as a majority has confirmed it.
     private struct Pending: Sendable { let call: CallID, count: Int, round: Int, answer: Value }
 
     let id: NodeID, nodes: [NodeID]
     fileprivate(set) var settings: HeartbeatFailover
-    package private(set) var disk: Disk
-    package private(set) var role: Role
+    private(set) var disk: Disk
+    private(set) var role: Role
     private var primary: NodeID?
     private var votes: [NodeID] = []
     private var round = 0
@@ -150,7 +150,7 @@ package struct HeartbeatFailover: System {
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     private var majority: Int { nodes.count / 2 + 1 }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("role", .symbol(["primary", "backup", "candidate"]), "what it takes itself for") {
         .text($0.role.rawValue)
       },
@@ -165,7 +165,7 @@ package struct HeartbeatFailover: System {
       },
       NodeField("votes", .int, "how many nodes want it as primary, itself included") { .int($0.votes.count) },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       switch role {
       case .primary: Badge("PRIM", tone: .strong)
       case .candidate: Badge("CAND", tone: .waiting)
@@ -175,16 +175,16 @@ package struct HeartbeatFailover: System {
 
     // MARK: Handlers
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if role == .primary { beat(&io) } else { waitForPrimary(&io) }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .heartbeat: if role == .primary { beat(&io) }
       case .promote: if role != .primary { stand(&io) }
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard role == .primary else {
         return io.reply(primary.map { .list([.text("ask"), .node($0)]) } ?? .none, to: call, .refused)
       }
@@ -202,7 +202,7 @@ package struct HeartbeatFailover: System {
       }
       acknowledge(&io)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .heartbeat(let epoch, let count, let round):
         guard follow(sender, epoch, &io) else { return }

@@ -15,16 +15,16 @@ import Engine
 /// and a lock service that was down waits for a whole lease. Burrows, The Chubby Lock Service, OSDI 2006,
 /// 2.4: sequencers, which are these tokens. Kleppmann, How to do distributed locking, 2016: the pause.
 /// Left out: copies of the lock service and of the file, and a lease that its holder makes longer.
-package struct LeaseLock: System {
-  package enum Fencing: String, CaseIterable, Sendable { case off, writes, all }
-  package var fencing = Fencing.all
-  package var lease = Duration.seconds(3)
-  package var edit = Duration.milliseconds(100)
-  package var save = Duration.milliseconds(20)
-  package var retry = Duration.milliseconds(500)
+struct LeaseLock: System {
+  enum Fencing: String, CaseIterable, Sendable { case off, writes, all }
+  var fencing = Fencing.all
+  var lease = Duration.seconds(3)
+  var edit = Duration.milliseconds(100)
+  var save = Duration.milliseconds(20)
+  var retry = Duration.milliseconds(500)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "lease-lock", version: 1, title: "A lock that ends by itself",
     summary: "w1 and w2 add lines to one file; who holds the lock may write, while its lease runs.",
     sources: [
@@ -35,8 +35,8 @@ package struct LeaseLock: System {
     ],
     leftOut: "copies of the lock service and of the file, and leases that are made longer",
     shape: .ring, nodes: ["w1", "lock", "w2", "file"], examples: ["add nuts", "add aspirin", "read"])
-  package static let keepsOnlyLastWrite = false
-  package static let parameters: [Parameter<LeaseLock>] = [
+  static let keepsOnlyLastWrite = false
+  static let parameters: [Parameter<LeaseLock>] = [
     .choice("fencing", \.fencing, "which requests the file refuses when their token is too old"),
     .time("lease", \.lease, .milliseconds(100)...(.seconds(600)), "how long a worker may hold the lock"),
     .time(
@@ -48,7 +48,7 @@ package struct LeaseLock: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a worker waits for an answer before it asks again"),
   ]
-  package static let tables: [Table<LeaseLock>] = [
+  static let tables: [Table<LeaseLock>] = [
     Table(
       "writes", "every write that has reached the file, oldest first",
       [
@@ -62,7 +62,7 @@ package struct LeaseLock: System {
       }
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Participant>("no two workers have the same token") { all in
       let tokens = all.filter(\.holds).map(\.token)
       return Set(tokens).count == tokens.count
@@ -71,58 +71,58 @@ package struct LeaseLock: System {
       all.allSatisfy { $0.disk.writes.last.map { !$0.isApplied || $0.token >= $0.highest } ?? true }
     },
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+  static let eventualInvariants = [
     Invariant<Participant>("no worker waits, and the lock is free") { all in
       all.allSatisfy { $0.jobs.isEmpty && $0.disk.holder == nil }
     }
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Participant.Disk>) -> Participant {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Participant.Disk>) -> Participant {
     let disk = if case .restart(let kept) = power { kept } else { Participant.Disk() }
     return Participant(id: id, nodes: nodes, settings: self, disk: disk)
   }
-  package func adjust(_ node: inout Participant) { node.settings = self }
-  package func survivingWrites(in replicas: [Replica<Participant>]) -> SurvivingWrites {
+  func adjust(_ node: inout Participant) { node.settings = self }
+  func survivingWrites(in replicas: [Replica<Participant>]) -> SurvivingWrites {
     .numbers(replicas.last?.disk?.lines.map(\.call) ?? [])
   }
   /// A read returns all lines, so this list is empty.
-  package static func initial(of key: String) -> Value { .list([]) }
+  static func initial(of key: String) -> Value { .list([]) }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case add(String)
     case read
 
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("add", ["VALUE"], "asks a worker to add this line to the file"),
         Usage("read", [], "asks the file for its lines"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("add", 2): self = .add(words[1].text)
       case ("read", 1): self = .read
       default: return nil
       }
     }
-    package var effect: Operation.Effect { if case .add = self { .write } else { .read } }
-    package var key: String? { "file" }
-    package var input: Value? { if case .add(let line) = self { .text(line) } else { nil } }
+    var effect: Operation.Effect { if case .add = self { .write } else { .read } }
+    var key: String? { "file" }
+    var input: Value? { if case .add(let line) = self { .text(line) } else { nil } }
   }
   /// A line of the file.
-  package struct Line: Hashable, Sendable, CustomStringConvertible {
-    package let text: String
+  struct Line: Equatable, Sendable, CustomStringConvertible {
+    let text: String
     /// The number of the operation that added it, so that no line is added twice.
-    package let call: Int
-    package var description: String { text }
+    let call: Int
+    var description: String { text }
   }
 }
 
 extension LeaseLock {
   /// A worker, the lock service, which is the second node, or the file, which is the last one.
-  package struct Participant: Node {
-    package typealias Request = LeaseLock.Request
-    package enum Message: NamedKinds {
+  struct Participant: Node {
+    typealias Request = LeaseLock.Request
+    enum Message: NamedKinds {
       /// Asks for the lock. `at` is the time on the worker's clock; the grant brings it back.
       case ask(at: Instant)
       case grant(token: Int, at: Instant)
@@ -133,10 +133,10 @@ extension LeaseLock {
       case written(token: Int)
       /// The file has seen a larger token than this one.
       case stale(token: Int)
-      package static var kinds: [String] {
+      static var kinds: [String] {
         ["ask", "grant", "release", "fetch", "lines", "write", "written", "stale"]
       }
-      package var kind: Int {
+      var kind: Int {
         switch self {
         case .ask: 0
         case .grant: 1
@@ -149,20 +149,20 @@ extension LeaseLock {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case edit, save, retry, lease }
-    package enum Step: String, CaseIterable, Sendable { case idle, asks, reads, edits, saves, writes }
+    enum Timer: String, CaseIterable, NamedKinds { case edit, save, retry, lease }
+    enum Step: String, CaseIterable, Sendable { case idle, asks, reads, edits, saves, writes }
     /// A write that has reached the file.
-    package struct Write: Hashable, Sendable {
-      package let worker: NodeID, token: Int, highest: Int, isApplied: Bool
+    struct Write: Equatable, Sendable {
+      let worker: NodeID, token: Int, highest: Int, isApplied: Bool
     }
     /// What the lock service and the file must not forget. Workers keep nothing.
-    package struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Readable {
       /// The last token that the lock gave, or the largest that the file has seen.
-      package var token = 0
-      package var holder: NodeID?
-      package var lines: [Line] = []
-      package var writes: [Write] = []
-      package var fields: [Field] {
+      var token = 0
+      var holder: NodeID?
+      var lines: [Line] = []
+      var writes: [Write] = []
+      var fields: [Field] {
         if token == 0 { return [] }
         let rows = writes.suffix(8).map { write -> [Value] in
           [.node(write.worker), .text("token \(write.token)"), .text(write.isApplied ? "taken" : "refused")]
@@ -180,7 +180,7 @@ extension LeaseLock {
 
     private let role: Role, nodes: [NodeID], lock: NodeID, file: NodeID
     fileprivate(set) var settings: LeaseLock
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     /// What a worker has to do; it is busy with the first.
     fileprivate private(set) var jobs: [Job] = []
     private var step = Step.idle
@@ -199,7 +199,7 @@ extension LeaseLock {
     }
     fileprivate var holds: Bool { [.reads, .edits, .saves, .writes].contains(step) }
 
-    package static let fields: [NodeField<Participant>] = [
+    static let fields: [NodeField<Participant>] = [
       NodeField("step", .symbol(Step.allCases.map(\.rawValue)), "what a worker does; nil for the others") {
         $0.role == .worker ? .text($0.step.rawValue) : .none
       },
@@ -216,17 +216,17 @@ extension LeaseLock {
       },
       NodeField("holder", .node, "on the lock: whose lease runs") { $0.disk.holder.map(Value.node) ?? .none },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       holds ? Badge("HOLD", tone: .strong) : step == .asks ? Badge("ASKS", tone: .waiting) : Badge()
     }
     private var shownToken: Int { role == .worker ? (holds ? token : 0) : disk.token }
     private var shownLines: Value { .list((role == .file ? disk.lines : copy).map { .text($0.text) }) }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       // Nobody knows how long the lease still runs that was given before the crash.
       if disk.holder != nil { io.setTimer(.lease, after: settings.lease) }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch (request, role) {
       case (.read, .file): io.reply(.list(disk.lines.map { .text($0.text) }), to: call)
       case (.add(let text), .worker):
@@ -237,7 +237,7 @@ extension LeaseLock {
       case (.add, _): io.reply(.list([.text("ask"), .node(nodes[0])]), to: call, .refused)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ask(let time): give(sender, time, &io)
       case .release(let token):
@@ -259,7 +259,7 @@ extension LeaseLock {
         ask(&io)
       }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch (timer, step) {
       case (.lease, _):
         disk.holder = nil

@@ -8,16 +8,16 @@ import Engine
 /// Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014;
 /// sessions and reads as in Ongaro, "Consensus: Bridging Theory and Practice", Stanford 2014, 6.3 and 6.4.
 /// Left out: changes of membership, snapshots, and sessions that end.
-package struct Raft: System {
-  package enum Reads: String, CaseIterable, Sendable { case confirmed, local }
-  package var rules = RaftRules()
-  package var sessions = true
-  package var reads = Reads.confirmed
-  package var service = Duration.zero
-  package var servers = 5
+struct Raft: System {
+  enum Reads: String, CaseIterable, Sendable { case confirmed, local }
+  var rules = RaftRules()
+  var sessions = true
+  var reads = Reads.confirmed
+  var service = Duration.zero
+  var servers = 5
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "raft", version: 2, title: "A log that a majority agrees on",
     summary: "Five servers elect a leader, which copies each write to the others before it says ok.",
     sources: [
@@ -31,7 +31,7 @@ package struct Raft: System {
     },
     examples: ["write cart book", "write cart lamp", "read cart"], epoch: "term",
     leader: "leader", strip: "log", firstVoter: 0)
-  package static let parameters: [Parameter<Raft>] = [
+  static let parameters: [Parameter<Raft>] = [
     .time(
       "timeout", \.rules.timeout, .milliseconds(10)...(.seconds(60)),
       "how long a server waits at least for a leader before it stands for election"),
@@ -54,14 +54,14 @@ package struct Raft: System {
       "sending", \.rules.sending, .zero...(.seconds(1)), "how long the leader takes to send one message"),
     .nodes("servers", \.servers, 1...15, "how many servers have the log"),
   ]
-  package static let metrics: [Metric<Raft>] = [
+  static let metrics: [Metric<Raft>] = [
     Metric("throughput", .int, "writes that took effect at the leader in the last second") { run in
       let leaders = run.replicas.compactMap(\.process).filter { $0.raft.role == .leader }
       let leader = leaders.max { $0.disk.currentTerm < $1.disk.currentTerm }
       return .int(leader?.recent.count(at: run.now.microseconds) ?? 0)
     }
   ]
-  package static let tables: [Table<Raft>] = [
+  static let tables: [Table<Raft>] = [
     Table(
       "entries", "every entry of every log",
       [
@@ -147,7 +147,7 @@ package struct Raft: System {
       }
     },
   ]
-  package static let series: [Series<Raft>] = [
+  static let series: [Series<Raft>] = [
     Series("elections", "elections that began in that second", unit: .perSecond, chart: "Elections") { run in
       let counts = run.replicas.compactMap { replica in
         run.process(lastAt: replica.id)?.raft.measures.elections.series(until: run.now)
@@ -157,12 +157,12 @@ package struct Raft: System {
       }
     }
   ]
-  package static let invariants =
+  static let invariants =
     Store.safety + [
       Invariant<Store>("no write takes effect twice") { stores in stores.allSatisfy { $0.mostEffects <= 1 } }
     ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+  static let eventualInvariants = [
     Invariant<Store>("there is one leader, and all follow it") { stores in
       let leaders = stores.filter { $0.raft.role == .leader }.map(\.raft.id)
       return leaders.count == 1 && stores.allSatisfy { $0.raft.leader == leaders.first }
@@ -171,33 +171,33 @@ package struct Raft: System {
       stores.allSatisfy { $0.disk.log.end == stores[0].disk.log.end }
     },
   ]
-  package static let progressProperties = [
+  static let progressProperties = [
     ProgressProperty<Store>("a majority answers the leader", atLeastEvery: .seconds(1)) { stores in
       stores.filter { $0.raft.role == .leader }.map(\.raft.confirmed).max() ?? 0
     }
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Store.Disk>) -> Store {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Store.Disk>) -> Store {
     var disk = Store.Disk()
     if case .restart(let kept) = power { disk = kept }
     return Store(raft: RaftServer(id: id, servers: nodes, rules: rules, disk: disk), settings: self)
   }
-  package func adjust(_ node: inout Store) { (node.settings, node.raft.rules) = (self, rules) }
-  package func epoch(of node: Store) -> Int? { node.disk.currentTerm }
+  func adjust(_ node: inout Store) { (node.settings, node.raft.rules) = (self, rules) }
+  func epoch(of node: Store) -> Int? { node.disk.currentTerm }
   /// The most up-to-date log has all committed entries, and every later leader will have them.
-  package func survivingWrites(in replicas: [Replica<Store>]) -> SurvivingWrites {
+  func survivingWrites(in replicas: [Replica<Store>]) -> SurvivingWrites {
     let log = replicas.compactMap(\.disk?.log).max { $0.end < $1.end }
     return .numbers(log?.entries.compactMap(\.serial) ?? [])
   }
 
   /// A Raft server with a key-value store as its state machine.
-  package struct Store: RaftHost {
-    package typealias Command = KeyValueRequest
-    package typealias Request = KeyValueRequest
-    package typealias Message = RaftMessage<KeyValueRequest>
-    package typealias Timer = RaftTimer
-    package typealias Disk = RaftDisk<KeyValueRequest>
+  struct Store: RaftHost {
+    typealias Command = KeyValueRequest
+    typealias Request = KeyValueRequest
+    typealias Message = RaftMessage<KeyValueRequest>
+    typealias Timer = RaftTimer
+    typealias Disk = RaftDisk<KeyValueRequest>
 
-    package fileprivate(set) var raft: RaftServer<Store>
+    fileprivate(set) var raft: RaftServer<Store>
     fileprivate var settings: Raft
     private var values: [String: String] = [:]
     /// How often each operation has taken effect here, by its number, and the largest of these counts.
@@ -213,11 +213,11 @@ package struct Raft: System {
     fileprivate init(raft: RaftServer<Store>, settings: Raft) {
       (self.raft, self.settings) = (raft, settings)
     }
-    package var disk: Disk { raft.disk }
-    package static func message(_ message: Message) -> Message { message }
-    package static func timer(_ timer: Timer) -> Timer { timer }
+    var disk: Disk { raft.disk }
+    static func message(_ message: Message) -> Message { message }
+    static func timer(_ timer: Timer) -> Timer { timer }
 
-    package static let fields: [NodeField<Store>] = [
+    static let fields: [NodeField<Store>] = [
       NodeField("role", .symbol(["follower", "candidate", "leader"]), "what it is in its term") {
         .text($0.raft.role.rawValue)
       },
@@ -243,19 +243,19 @@ package struct Raft: System {
         .list(node.values.sorted { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") })
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       switch raft.role {
       case .leader: Badge("LEAD", tone: .strong)
       case .candidate: Badge("CAND", tone: .waiting)
       case .follower: Badge("FOLL")
       }
     }
-    package mutating func start(_ io: inout Effects<Self>) { raft.start(&io) }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) { raft.start(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       raft.wake(timer, &io)
       proceed(&io)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       if case .forward(let request, let call) = message {
         // Who no longer leads drops the request, because two servers could hand it to each other for ever.
         if raft.role == .leader { take(request, call, &io) }
@@ -264,11 +264,11 @@ package struct Raft: System {
       }
       proceed(&io)
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       early.append((request, call))
       proceed(&io)
     }
-    package mutating func keepMeasures(of last: Self) { raft.keepMeasures(of: last.raft) }
+    mutating func keepMeasures(of last: Self) { raft.keepMeasures(of: last.raft) }
 
     /// Does what has become possible: applies entries, answers clients, and hands on what waits for a leader.
     private mutating func proceed(_ io: inout Effects<Self>) {

@@ -6,19 +6,19 @@ import Engine
 /// The node around a server hands it messages and timers, and applies what `nextCommitted` returns.
 /// Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014.
 /// Left out: changes of membership (§6) and snapshots (§7).
-package struct RaftServer<Host: RaftHost>: Sendable {
-  package typealias Message = RaftMessage<Host.Command>
-  package enum Role: String, Sendable { case follower, candidate, leader }
+struct RaftServer<Host: RaftHost>: Sendable {
+  typealias Message = RaftMessage<Host.Command>
+  enum Role: String, Sendable { case follower, candidate, leader }
   /// What a read waits for: an answer to this round of heartbeats, and the entry at this index.
-  package struct ReadPoint: Sendable { let round: Int, index: Int }
+  struct ReadPoint: Sendable { let round: Int, index: Int }
 
   let id: NodeID, peers: [NodeID]
   var rules: RaftRules
   // Persistent state on all servers
-  package private(set) var disk: RaftDisk<Host.Command>
+  private(set) var disk: RaftDisk<Host.Command>
   // Volatile state on all servers
-  package private(set) var commitIndex = 0, lastApplied = 0
-  package private(set) var role = Role.follower, leader: NodeID?, votes: [NodeID] = []
+  private(set) var commitIndex = 0, lastApplied = 0
+  private(set) var role = Role.follower, leader: NodeID?, votes: [NodeID] = []
   // Volatile state on leaders, new after each election
   private var nextIndex: [NodeID: Int] = [:], matchIndex: [NodeID: Int] = [:]
   /// The number of the last round of heartbeats, and of the last one that each follower has answered.
@@ -44,15 +44,15 @@ package struct RaftServer<Host: RaftHost>: Sendable {
     (peers.map { numbers[$0, default: 0] } + [own]).sorted(by: >)[majority - 1]
   }
 
-  package mutating func start(_ io: inout Effects<Host>) { waitForLeader(&io) }
-  package mutating func wake(_ timer: RaftTimer, _ io: inout Effects<Host>) {
+  mutating func start(_ io: inout Effects<Host>) { waitForLeader(&io) }
+  mutating func wake(_ timer: RaftTimer, _ io: inout Effects<Host>) {
     switch timer {
     case .election: if role != .leader { stand(&io) }
     case .heartbeat: if role == .leader { beat(&io) }
     case .send: if role == .leader { sendNext(&io) }
     }
   }
-  package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Host>) {
+  mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Host>) {
     if let term = message.term, term > disk.currentTerm { becomeFollower(of: term, &io) }  // §5.1
     switch message {
     case .ask(let term, let last): answer(sender, term, last, &io)
@@ -129,7 +129,7 @@ package struct RaftServer<Host: RaftHost>: Sendable {
   // MARK: Log replication (§5.3), on a leader
 
   /// Appends a client's command to the log of this leader, and returns the index of its entry.
-  package mutating func submit(_ command: Host.Command, serial: Int, _ io: inout Effects<Host>) -> Int {
+  mutating func submit(_ command: Host.Command, serial: Int, _ io: inout Effects<Host>) -> Int {
     disk.log.append(RaftEntry(term: disk.currentTerm, command: command, serial: serial))
     measures.written = disk.log.mark(at: disk.log.count)
     for peer in peers { replicate(to: peer, &io) }
@@ -137,13 +137,13 @@ package struct RaftServer<Host: RaftHost>: Sendable {
     return disk.log.count
   }
   /// Begins a read at this leader, with a round of heartbeats that shows whether it still leads (§8).
-  package mutating func beginRead(_ io: inout Effects<Host>) -> ReadPoint {
+  mutating func beginRead(_ io: inout Effects<Host>) -> ReadPoint {
     beat(&io)
     return ReadPoint(round: round, index: max(commitIndex, firstIndex))
   }
-  package func isReady(_ read: ReadPoint) -> Bool { lastApplied >= read.index && confirmed >= read.round }
+  func isReady(_ read: ReadPoint) -> Bool { lastApplied >= read.index && confirmed >= read.round }
   /// The last round of heartbeats that a majority has answered.
-  package var confirmed: Int { reached(answered, own: round) }
+  var confirmed: Int { reached(answered, own: round) }
 
   private mutating func beat(_ io: inout Effects<Host>) {
     round += 1
@@ -231,7 +231,7 @@ package struct RaftServer<Host: RaftHost>: Sendable {
   }
 
   /// The next entry for the state machine; nil when everything that is committed has been applied.
-  package mutating func nextCommitted() -> (index: Int, entry: RaftEntry<Host.Command>)? {
+  mutating func nextCommitted() -> (index: Int, entry: RaftEntry<Host.Command>)? {
     guard lastApplied < commitIndex else { return nil }
     lastApplied += 1
     if lastApplied > measures.applied.index {
@@ -247,7 +247,7 @@ package struct RaftServer<Host: RaftHost>: Sendable {
 }
 
 /// A node with a Raft server in it. It wraps the server's messages and timers in its own.
-package protocol RaftHost: Node {
+protocol RaftHost: Node {
   associatedtype Command: CustomStringConvertible & Sendable
   var raft: RaftServer<Self> { get }
   static func message(_ message: RaftMessage<Command>) -> Message
@@ -255,22 +255,22 @@ package protocol RaftHost: Node {
 }
 
 /// The rules that a lesson can leave out, and the times.
-package struct RaftRules: Sendable {
-  package enum Commit: String, CaseIterable, Sendable {
+struct RaftRules: Sendable {
+  enum Commit: String, CaseIterable, Sendable {
     case ownTerm = "own_term"
     case anyTerm = "any_term"
   }
-  package var timeout = Duration.milliseconds(150), spread = Duration.milliseconds(150)
-  package var heartbeat = Duration.milliseconds(50)
+  var timeout = Duration.milliseconds(150), spread = Duration.milliseconds(150)
+  var heartbeat = Duration.milliseconds(50)
   /// How long a leader takes to send one message.
-  package var sending = Duration.zero
-  package var restriction = true, check = true, commit = Commit.ownTerm, noop = true, persistVotes = true
-  package var batch = 1
+  var sending = Duration.zero
+  var restriction = true, check = true, commit = Commit.ownTerm, noop = true, persistVotes = true
+  var batch = 1
 }
 
-package enum RaftTimer: String, CaseIterable, NamedKinds { case election, heartbeat, send }
+enum RaftTimer: String, CaseIterable, NamedKinds { case election, heartbeat, send }
 
-package enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKinds {
+enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKinds {
   /// RequestVote, with the end of the candidate's log.
   case ask(term: Int, last: LogPosition)
   case vote(term: Int, granted: Bool)
@@ -280,8 +280,8 @@ package enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKind
   /// A client's request that a follower hands on to the leader.
   case forward(Command, CallID)
 
-  package static var kinds: [String] { ["ask", "vote", "append", "appended", "forward"] }
-  package var kind: Int {
+  static var kinds: [String] { ["ask", "vote", "append", "appended", "forward"] }
+  var kind: Int {
     switch self {
     case .ask: 0
     case .vote: 1
@@ -300,9 +300,9 @@ package enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKind
 }
 
 /// Entries of a leader's log, from the one after `previous` on.
-package struct AppendEntries<Command: CustomStringConvertible & Sendable>: Readable, Sendable {
+struct AppendEntries<Command: CustomStringConvertible & Sendable>: Readable, Sendable {
   let term: Int, previous: LogPosition, entries: [RaftEntry<Command>], committed: Int, round: Int
-  package var fields: [Field] {
+  var fields: [Field] {
     [
       Field(name: "term", value: .int(term)), Field(name: "previous", value: .text("\(previous)")),
       Field(name: "entries", value: .list(entries.map { .text("\($0)") })),
@@ -312,9 +312,9 @@ package struct AppendEntries<Command: CustomStringConvertible & Sendable>: Reada
 }
 
 /// The persistent state of Figure 2.
-package struct RaftDisk<Command: CustomStringConvertible & Sendable>: Readable, Sendable {
-  package var currentTerm = 0, votedFor: NodeID?, log = RaftLog<Command>()
-  package var fields: [Field] {
+struct RaftDisk<Command: CustomStringConvertible & Sendable>: Readable, Sendable {
+  var currentTerm = 0, votedFor: NodeID?, log = RaftLog<Command>()
+  var fields: [Field] {
     [
       Field(name: "term", value: .int(currentTerm)),
       Field(name: "voted for", value: votedFor.map(Value.node) ?? .none),
@@ -324,35 +324,35 @@ package struct RaftDisk<Command: CustomStringConvertible & Sendable>: Readable, 
 }
 
 /// A client's command, with the term of the leader that took it.
-package struct RaftEntry<Command: CustomStringConvertible & Sendable>: CustomStringConvertible, Sendable {
-  package let term: Int
+struct RaftEntry<Command: CustomStringConvertible & Sendable>: CustomStringConvertible, Sendable {
+  let term: Int
   /// nil in the empty entry with which a leader begins its term.
-  package let command: Command?
+  let command: Command?
   /// The number of the client's operation. It stays the same when the client asks again.
-  package let serial: Int?
-  package var description: String { "\(term):\(command?.description ?? "-")" }
+  let serial: Int?
+  var description: String { "\(term):\(command?.description ?? "-")" }
 }
 
 /// A place in a log. Of two logs, that with the later end is more up-to-date (§5.4.1).
-package struct LogPosition: Comparable, CustomStringConvertible, Sendable {
-  package let term: Int, index: Int
-  package static func < (one: Self, other: Self) -> Bool { (one.term, one.index) < (other.term, other.index) }
-  package var description: String { "\(index) (term \(term))" }
+struct LogPosition: Comparable, CustomStringConvertible, Sendable {
+  let term: Int, index: Int
+  static func < (one: Self, other: Self) -> Bool { (one.term, one.index) < (other.term, other.index) }
+  var description: String { "\(index) (term \(term))" }
 }
 
 /// Entries with indexes from 1 on.
-package struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
-  package private(set) var entries: [RaftEntry<Command>] = []
+struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
+  private(set) var entries: [RaftEntry<Command>] = []
   /// For each entry a digest of the log up to it, so that the invariants need not compare whole logs.
   private var digests: [UInt64] = []
 
-  package var count: Int { entries.count }
-  package var end: LogPosition { position(at: count) }
-  package var value: Value { .list(entries.map { .text("\($0)") }) }
-  package func position(at index: Int) -> LogPosition {
+  var count: Int { entries.count }
+  var end: LogPosition { position(at: count) }
+  var value: Value { .list(entries.map { .text("\($0)") }) }
+  func position(at index: Int) -> LogPosition {
     LogPosition(term: index == 0 ? 0 : entries[index - 1].term, index: index)
   }
-  package mutating func append(_ entry: RaftEntry<Command>) {
+  mutating func append(_ entry: RaftEntry<Command>) {
     var digest = Random(seed: digests.last ?? 0, stream: "\(entry)")
     digests.append(digest.next())
     entries.append(entry)
@@ -386,7 +386,7 @@ struct RaftMeasures: Sendable {
 
 extension RaftHost {
   /// The five properties of Figure 3, in its order.
-  package static var safety: [Invariant<Self>] {
+  static var safety: [Invariant<Self>] {
     [
       Invariant("at most one leader is elected in each term") { nodes in
         nodes.allSatisfy { one in

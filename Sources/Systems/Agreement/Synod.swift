@@ -12,16 +12,16 @@ import Engine
 /// Source: Lamport, "The Part-Time Parliament", TOCS 1998; the rules P1a and P2c and the two phases are those
 /// of "Paxos Made Simple", 2001, sections 2.2 and 2.5.
 /// Left out: learners as nodes of their own, and a second decision after the first.
-package struct Synod: System {
+struct Synod: System {
   /// What is on the disk of an acceptor after a crash.
-  package enum Memory: String, CaseIterable, Sendable { case all, accepted, nothing }
-  package var adopt = true
-  package var keeps = Memory.all
-  package var backoff = Duration.zero
-  package var retry = Duration.milliseconds(500)
+  enum Memory: String, CaseIterable, Sendable { case all, accepted, nothing }
+  var adopt = true
+  var keeps = Memory.all
+  var backoff = Duration.zero
+  var retry = Duration.milliseconds(500)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "synod", version: 1, title: "One decision, for good",
     summary: "p1 and p2 want different values; the acceptors a1, a2 and a3 choose one of them by Paxos.",
     sources: [
@@ -31,8 +31,8 @@ package struct Synod: System {
     leftOut: "learners as nodes of their own, and a second decision after the first",
     shape: .tiers, nodes: ["p1", "p2", "a1", "a2", "a3"], examples: ["propose mia", "propose tom"],
     epoch: "ballot", firstVoter: 2)
-  package static let latency = Duration.milliseconds(50)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.milliseconds(50)
+  static let parameters: [Parameter<Self>] = [
     .flag("adopt", \.adopt, "whether a proposer takes over the newest accepted value that it hears of"),
     .choice("keeps", \.keeps, "what an acceptor knows after a crash: all, what it accepted, or nothing"),
     .time(
@@ -42,7 +42,7 @@ package struct Synod: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(3_600)),
       "how long a proposer waits for answers before it asks the silent acceptors again"),
   ]
-  package static let tables: [Table<Self>] = [
+  static let tables: [Table<Self>] = [
     Table(
       "decisions", "every ballot in which a majority of the acceptors has accepted the value",
       [FieldSchema("ballot", .int, "the ballot"), FieldSchema("value", .text, "its value")]
@@ -51,7 +51,7 @@ package struct Synod: System {
       return decisions(records, majority: records.count / 2 + 1).map { [.int($0.ballot), .text($0.value)] }
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("at most one value is chosen") { servers in
       guard let majority = servers.first?.majority else { return true }
       let values = decisions(servers.map(\.disk.record), majority: majority).map(\.value)
@@ -62,10 +62,10 @@ package struct Synod: System {
       return values.allSatisfy { $0 == values[0] }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Server>("no proposer waits for a decision") { servers in servers.allSatisfy { !$0.isWaiting } }
   ]
-  package static let settling = Duration.seconds(3)
+  static let settling = Duration.seconds(3)
 
   private static let proposers = 2
   /// The ballots that a majority has accepted, in their order.
@@ -80,7 +80,7 @@ package struct Synod: System {
     }
     return found.sorted { $0.ballot < $1.ballot }
   }
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk()
     if case .restart(let kept) = power { disk = kept }
     let isAcceptor = id.index >= Self.proposers
@@ -90,32 +90,32 @@ package struct Synod: System {
       id: id, proposers: Array(nodes.prefix(Self.proposers)),
       acceptors: Array(nodes.dropFirst(Self.proposers)), settings: self, disk: disk)
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func epoch(of node: Server) -> Int? { node.disk.ballot }
+  func adjust(_ node: inout Server) { node.settings = self }
+  func epoch(of node: Server) -> Int? { node.disk.ballot }
 
   /// A ballot with the value that is proposed in it.
-  package struct Proposal: Hashable, Sendable, CustomStringConvertible {
-    package let ballot: Int, value: String
-    package var description: String { "\(ballot):\(value)" }
+  struct Proposal: Equatable, Sendable, CustomStringConvertible {
+    let ballot: Int, value: String
+    var description: String { "\(ballot):\(value)" }
   }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case propose(String)
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [Usage("propose", ["VALUE"], "asks a proposer for this value, and is told which value was chosen")]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       guard words.count == 2, words[0].text == "propose" else { return nil }
       self = .propose(words[1].text)
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
-  package struct Server: Node {
-    package typealias Request = Synod.Request
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = Synod.Request
+    enum Message: NamedKinds {
       case prepare(ballot: Int)
       /// The acceptor ignores lower ballots from now on, and has accepted this proposal last.
       case promise(accepted: Proposal?, ballot: Int)
@@ -123,8 +123,8 @@ package struct Synod: System {
       case accepted(Proposal)
       /// The acceptor has promised a higher ballot than the one it was asked about.
       case refuse(ballot: Int, promised: Int)
-      package static var kinds: [String] { ["prepare", "promise", "accept", "accepted", "refuse"] }
-      package var kind: Int {
+      static var kinds: [String] { ["prepare", "promise", "accept", "accepted", "refuse"] }
+      var kind: Int {
         switch self {
         case .prepare: 0
         case .promise: 1
@@ -134,14 +134,14 @@ package struct Synod: System {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case retry, backoff }
-    package struct Disk: Sendable, Readable {
+    enum Timer: String, CaseIterable, NamedKinds { case retry, backoff }
+    struct Disk: Sendable, Readable {
       /// The last ballot of a proposer, so that it uses none twice; what an acceptor has promised.
-      package fileprivate(set) var ballot = 0
-      package fileprivate(set) var accepted: Proposal?
+      fileprivate(set) var ballot = 0
+      fileprivate(set) var accepted: Proposal?
       /// Everything that an acceptor has ever accepted. The protocol does not read it; checks do.
       fileprivate var record: [Proposal] = []
-      package var fields: [Field] {
+      var fields: [Field] {
         [
           Field(name: "ballot", value: .int(ballot)),
           Field(name: "accepted", value: accepted.map { .text("\($0)") } ?? .none),
@@ -153,7 +153,7 @@ package struct Synod: System {
 
     let id: NodeID, proposers: [NodeID], acceptors: [NodeID]
     fileprivate(set) var settings: Synod
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     private var wish: String?
     private var calls: [CallID] = []
     private var phase = Phase.none
@@ -170,7 +170,7 @@ package struct Synod: System {
     fileprivate var majority: Int { acceptors.count / 2 + 1 }
     fileprivate var isWaiting: Bool { wish != nil && decision == nil }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("ballot", .int, "a proposer's last ballot; the ballot that an acceptor has promised") {
         .int($0.disk.ballot)
       },
@@ -187,7 +187,7 @@ package struct Synod: System {
         $0.decision.map(Value.text) ?? .none
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       Badge(String(badgeText.prefix(5)), tone: isWaiting ? .waiting : decision == nil ? .plain : .strong)
     }
     private var proposal: Proposal? { if case .accept(let proposal) = phase { proposal } else { nil } }
@@ -197,7 +197,7 @@ package struct Synod: System {
       return disk.accepted.map { "\($0)" } ?? proposal.map { "\($0.value)?" } ?? ""
     }
 
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .prepare(let ballot): promise(ballot, to: sender, &io)
       case .accept(let proposal): accept(proposal, from: sender, &io)
@@ -238,7 +238,7 @@ package struct Synod: System {
 
     // MARK: Proposers
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard proposers.contains(id), case .propose(let value) = request else {
         return io.reply(.none, to: call, .refused)
       }
@@ -248,7 +248,7 @@ package struct Synod: System {
       wish = value
       begin(&io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .backoff: begin(&io)
       // Those that are silent may be down, and then the others are needed.

@@ -8,34 +8,36 @@ import Engine
 /// classic bug).
 /// Source: Le Lann, Distributed Systems: Towards a Formal Approach, IFIP Congress 1977.
 /// Left out: a way around a station that stays down, and a new token for one that is lost with its disk.
-package struct TokenRing: System {
-  package var hold = Duration.milliseconds(200)
-  package var check = true
+struct TokenRing: System {
+  var hold = Duration.milliseconds(200)
+  var check = true
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "token-ring", version: 1, title: "A token that goes around",
     summary: "Three stations hand on a token; whoever holds it may do what only one may do.",
     sources: ["Le Lann, Distributed Systems: Towards a Formal Approach, IFIP Congress 1977"],
     leftOut: "a way around a station that stays down, and a new token for one that is lost with its disk",
     shape: .ring, nodes: ["n1", "n2", "n3"], clients: [Client(name: "c", near: "n1", timeout: .seconds(2))],
     examples: ["use"])
-  package static let parameters: [Parameter<Self>] = [
+  static let parameters: [Parameter<Self>] = [
     .time("hold", \.hold, .milliseconds(10)...(.seconds(1)), "how long a station holds or resends the token"),
     .flag("check", \.check, "whether a station leaves a token alone whose number it has seen"),
   ]
-  package static let invariants = [
+  /// The faults that `chaos` and `prove` try. A weaker system lists fewer: `[FaultKind.crash, .loss]`.
+  static let survives = FaultKind.usual
+  static let invariants = [
     Invariant<Station>("at most one station holds the token") { stations in
       stations.count { $0.disk.state == .holds } <= 1
     }
   ]
-  package static let progressProperties = [
+  static let progressProperties = [
     ProgressProperty<Station>("the token arrives somewhere", atLeastEvery: .seconds(5)) { stations in
       stations.map(\.disk.number).max() ?? 0
     }
   ]
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Station.Disk>) -> Station {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Station.Disk>) -> Station {
     let next = nodes[(id.index + 1) % nodes.count]
     return switch power {
     case .first where id == nodes[0]: Station(next: next, ring: self, disk: .init(state: .holds, number: 1))
@@ -43,34 +45,34 @@ package struct TokenRing: System {
     case .restart(let disk): Station(next: next, ring: self, disk: disk)
     }
   }
-  package func adjust(_ node: inout Station) { node.ring = self }
+  func adjust(_ node: inout Station) { node.ring = self }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case use
-    package static var usages: [Usage] { [Usage("use", [], "waits for the token, and is told its number")] }
-    package init?(words: [Word]) {
+    static var usages: [Usage] { [Usage("use", [], "waits for the token, and is told its number")] }
+    init?(words: [Word]) {
       guard words.map(\.text) == ["use"] else { return nil }
       self = .use
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
-  package struct Station: Node {
-    package enum Message: NamedKinds {
+  struct Station: Node {
+    enum Message: NamedKinds {
       case token(Int), taken(Int)
-      package static var kinds: [String] { ["token", "taken"] }
-      package var kind: Int { if case .token = self { 0 } else { 1 } }
+      static var kinds: [String] { ["token", "taken"] }
+      var kind: Int { if case .token = self { 0 } else { 1 } }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case pass }
-    package enum State: String, Sendable { case waits, holds, passes }
+    enum Timer: String, CaseIterable, NamedKinds { case pass }
+    enum State: String, Sendable { case waits, holds, passes }
     /// The state that must survive a crash, because otherwise the token could be lost or taken twice.
-    package struct Disk: Sendable { package var state: State, number: Int }
+    struct Disk: Sendable { var state: State, number: Int }
 
     let next: NodeID
     fileprivate(set) var ring: TokenRing
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     /// The requests that wait here for the token.
     private var calls: [CallID] = []
 
@@ -78,22 +80,22 @@ package struct TokenRing: System {
       (self.next, self.ring, self.disk) = (next, ring, disk)
     }
 
-    package static let fields: [NodeField<Station>] = [
+    static let fields: [NodeField<Station>] = [
       NodeField("state", .symbol(["waits", "holds", "passes"]), "what it has to do with the token") {
         .text($0.disk.state.rawValue)
       },
       NodeField("number", .int, "the number of the last token that it took") { .int($0.disk.number) },
     ]
-    package var badge: Badge { disk.state == .holds ? Badge("TOKEN", tone: .strong) : Badge() }
-    package mutating func start(_ io: inout Effects<Self>) {
+    var badge: Badge { disk.state == .holds ? Badge("TOKEN", tone: .strong) : Badge() }
+    mutating func start(_ io: inout Effects<Self>) {
       if disk.state != .waits { io.setTimer(.pass, after: ring.hold) }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       disk.state = .passes
       io.send(.token(disk.number + 1), to: next)
       io.setTimer(.pass, after: ring.hold)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .token(let number):
         if number > disk.number || !ring.check { take(number, &io) }
@@ -104,7 +106,7 @@ package struct TokenRing: System {
         io.cancel(.pass)
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       if disk.state == .holds { io.reply(.int(disk.number), to: call) } else { calls.append(call) }
     }
 

@@ -24,20 +24,20 @@ import Engine
 /// that of Gray & Lamport, Consensus on Transaction Commit, TODS 31(1), 2006, section 4, with one decision
 /// instead of one for each vote. Sagas: Garcia-Molina & Salem, SIGMOD 1987.
 /// Left out: branches that ask each other in `mode two_phase`, and a group of other machines.
-package struct TwoPhaseCommit: System {
-  package enum Mode: String, CaseIterable, Sendable {
+struct TwoPhaseCommit: System {
+  enum Mode: String, CaseIterable, Sendable {
     case naive
     case twoPhase = "two_phase"
     case replicated, saga
   }
-  package var mode = Mode.twoPhase
-  package var wait = true
-  package var majority = true
-  package var resend = true
-  package var timeout = Duration.milliseconds(500)
+  var mode = Mode.twoPhase
+  var wait = true
+  var majority = true
+  var resend = true
+  var timeout = Duration.milliseconds(500)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "two-phase-commit", version: 1, title: "Two branches, one transfer",
     summary: "paris moves money from lyon to milan: both branches do their part, or neither does.",
     sources: [
@@ -54,8 +54,8 @@ package struct TwoPhaseCommit: System {
       Client(name: "ben", near: "milan"),
     ],
     examples: ["transfer 100", "return 100", "balance"])
-  package static let latency = Duration.milliseconds(20)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.milliseconds(20)
+  static let parameters: [Parameter<Self>] = [
     .choice(
       "mode", \.mode,
       "who decides a new transfer: nobody, paris, or two of the three nodes; a saga undoes what went wrong"),
@@ -66,12 +66,12 @@ package struct TwoPhaseCommit: System {
       "timeout", \.timeout, .milliseconds(10)...(.seconds(10)),
       "how long the coordinator waits for votes, and a branch for the decision before it asks"),
   ]
-  package static let metrics = [
+  static let metrics = [
     Metric<Self>("total", .int, "the money in all accounts together", god: true) { run in
       .int(run.replicas.reduce(0) { $0 + ($1.disk?.balance ?? 0) })
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("no transfer is committed at one node and aborted at another") { servers in
       func transfers(_ state: State) -> Set<Transfer> {
         // The parts of a saga may differ until one of them is undone.
@@ -84,14 +84,14 @@ package struct TwoPhaseCommit: System {
       servers.contains { $0.disk.log.contains(where: \.isOpen) } || isComplete(servers)
     },
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked]
+  static let eventualInvariants = [
     Invariant<Server>("no money is missing") { isComplete($0) },
     Invariant("no account is locked") { servers in servers.allSatisfy { $0.lock == nil } },
     Invariant("no customer waits") { servers in servers.allSatisfy(\.waiting.isEmpty) },
   ]
-  package static let keepsOnlyLastWrite = false
-  package static let hasOrderedReads = false
+  static let keepsOnlyLastWrite = false
+  static let hasOrderedReads = false
 
   /// What the accounts hold at the start, in the order of the branches.
   private static let openings = [600, 400]
@@ -101,14 +101,14 @@ package struct TwoPhaseCommit: System {
     let money = servers.reduce(0) { $0 + ($1.disk.balance ?? 0) }
     return money == openings.prefix(count - 1).reduce(0, +)
   }
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     let branch = id.index - 1
     let balance = Self.openings.indices.contains(branch) ? Self.openings[branch] : nil
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk(balance: balance))
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.settings = self }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // A branch that has voted yes will still commit a transfer that was acknowledged.
     let held = replicas.dropFirst().prefix(2).map { branch in
       (branch.disk?.log ?? []).filter { $0.state != .aborted }.map(\.transfer.number)
@@ -119,7 +119,7 @@ package struct TwoPhaseCommit: System {
   }
 
   /// The state of a transfer in the log of a node.
-  package enum State: String, Sendable {
+  enum State: String, Sendable {
     /// The coordinator waits for votes.
     case voting
     /// The branch has voted yes, and does not know the decision.
@@ -128,27 +128,27 @@ package struct TwoPhaseCommit: System {
     case undoing
     case committed, aborted
   }
-  package struct Transfer: Hashable, Sendable, CustomStringConvertible {
+  struct Transfer: Hashable, Sendable, CustomStringConvertible {
     /// The number of the client's operation, so that a copy of the request begins no second transfer.
-    package let number: Int
+    let number: Int
     /// The money that goes from the first branch to the second; below zero if it goes back.
-    package let amount: Int
+    let amount: Int
     /// The rules under which it began. It keeps them when the mode of the system is changed.
     let mode: Mode
-    package var description: String { "t\(number + 1)" }
+    var description: String { "t\(number + 1)" }
   }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case transfer(Int), balance
 
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("transfer", ["AMOUNT"], "moves money from the first branch to the second; for the coordinator"),
         Usage("return", ["AMOUNT"], "moves money back; for the coordinator"),
         Usage("balance", [], "answers with the money in the account; for a branch"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       if words.map(\.text) == ["balance"] {
         self = .balance
         return
@@ -162,8 +162,8 @@ package struct TwoPhaseCommit: System {
       default: return nil
       }
     }
-    package var effect: Operation.Effect { if case .transfer = self { .write } else { .read } }
-    package var key: String? { if case .transfer = self { "money" } else { nil } }
-    package var input: Value? { if case .transfer(let amount) = self { .int(amount) } else { nil } }
+    var effect: Operation.Effect { if case .transfer = self { .write } else { .read } }
+    var key: String? { if case .transfer = self { "money" } else { nil } }
+    var input: Value? { if case .transfer(let amount) = self { .int(amount) } else { nil } }
   }
 }

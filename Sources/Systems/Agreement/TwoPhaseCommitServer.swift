@@ -2,9 +2,9 @@ import Engine
 
 extension TwoPhaseCommit {
   /// The coordinator or a branch. What both do for the group stands in `DecisionGroup.swift`.
-  package struct Server: Node {
-    package typealias Request = TwoPhaseCommit.Request
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = TwoPhaseCommit.Request
+    enum Message: NamedKinds {
       case prepare(Transfer), yes(Transfer), no(Transfer), commit(Transfer), abort(Transfer)
       /// A branch that has voted yes asks for the decision.
       case ask(Transfer)
@@ -17,13 +17,13 @@ extension TwoPhaseCommit {
       /// Group: the highest ballot that the member has heard of, and what it has accepted last.
       case promise(Transfer, ballot: Int, accepted: Proposal?)
       case accept(Proposal), accepted(Proposal)
-      package static var kinds: [String] {
+      static var kinds: [String] {
         [
           "prepare", "yes", "no", "commit", "abort", "ask", "apply", "undo", "undone", "claim", "promise",
           "accept", "accepted",
         ]
       }
-      package var kind: Int {
+      var kind: Int {
         switch self {
         case .prepare: 0
         case .yes: 1
@@ -41,23 +41,23 @@ extension TwoPhaseCommit {
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case timeout(Transfer)
-      package static var kinds: [String] { ["patience"] }
-      package var kind: Int { 0 }
+      static var kinds: [String] { ["patience"] }
+      var kind: Int { 0 }
     }
-    package struct Entry: Hashable, Sendable, CustomStringConvertible {
-      package let transfer: Transfer
-      package var state: State
+    struct Entry: Equatable, Sendable, CustomStringConvertible {
+      let transfer: Transfer
+      var state: State
       var isOpen: Bool { state != .committed && state != .aborted }
-      package var description: String { "\(transfer) \(state.rawValue)" }
+      var description: String { "\(transfer) \(state.rawValue)" }
     }
-    package struct Disk: Sendable {
+    struct Disk: Sendable {
       /// Nil at the coordinator.
-      package var balance: Int?
-      package var log: [Entry] = []
+      var balance: Int?
+      var log: [Entry] = []
       /// What this node has promised and accepted as a member of the group, for each transfer.
-      package var promises: [Promise] = []
+      var promises: [Promise] = []
     }
     /// A transfer that the coordinator has begun and not ended. It is in memory, so a crash loses it.
     private struct Open: Sendable {
@@ -68,7 +68,7 @@ extension TwoPhaseCommit {
 
     let id: NodeID, nodes: [NodeID]
     var settings: TwoPhaseCommit
-    package internal(set) var disk: Disk
+    var disk: Disk
     private var open: [Open] = []
     /// The branches that have said that their part of a saga is undone.
     private var undone: [Transfer: [NodeID]] = [:]
@@ -84,7 +84,7 @@ extension TwoPhaseCommit {
     private var branches: [NodeID] { Array(nodes.dropFirst().prefix(2)) }
     var lock: Transfer? { disk.log.last { $0.state == .prepared }?.transfer }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("money", .int, "the money in its account; nil at the coordinator") {
         $0.disk.balance.map(Value.int) ?? .none
       },
@@ -96,11 +96,11 @@ extension TwoPhaseCommit {
       },
       NodeField("waiting", .int, "the customers that wait for the locked account") { .int($0.waiting.count) },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isUndecided = disk.log.contains(where: \.isOpen)
       return Badge(lock.map { String("\($0)".prefix(5)) } ?? "", tone: isUndecided ? .waiting : .plain)
     }
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       for entry in disk.log {
         switch entry.state {
         case .voting: giveUpVote(on: entry.transfer, &io)
@@ -110,7 +110,7 @@ extension TwoPhaseCommit {
         }
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .transfer(let amount) where id == coordinator && branches.count == 2:
         begin(Transfer(number: call.number, amount: amount, mode: settings.mode), call, &io)
@@ -121,7 +121,7 @@ extension TwoPhaseCommit {
       default: if call.attempt == 1 { io.reply(.none, to: call, .refused) }
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .prepare(let transfer): vote(on: transfer, &io)
       case .yes(let transfer): count(sender, for: transfer, &io)
@@ -142,7 +142,7 @@ extension TwoPhaseCommit {
       case .claim, .promise, .accept, .accepted: receiveInGroup(message, from: sender, &io)
       }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       guard case .timeout(let transfer) = timer else { return }
       switch state(of: transfer) {
       case .voting:

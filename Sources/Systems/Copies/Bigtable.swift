@@ -17,8 +17,8 @@ import Engine
 /// Left out: the copies of the file system (see `GFS`), of the lock service and of the master, logs that are
 /// made shorter, tablets that are split, and the table by which clients find a tablet: a server that is
 /// asked for a row of another one asks the master.
-package struct Bigtable: System {
-  package var check = true, lease = Duration.seconds(2), replay = Duration.milliseconds(500)
+struct Bigtable: System {
+  var check = true, lease = Duration.seconds(2), replay = Duration.milliseconds(500)
 
   static let tablets = ["a-d", "e-h", "i-l", "m-p", "q-t", "u-z"]
   static let servers = [NodeID(0), NodeID(1), NodeID(2)]
@@ -28,8 +28,8 @@ package struct Bigtable: System {
     return min(max(0, letter / 4), tablets.count - 1)
   }
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "bigtable", version: 1, title: "Servers that own nothing",
     summary: "Three servers share the rows of a table; their logs lie in a file system, so others can go on.",
     sources: [
@@ -41,14 +41,14 @@ package struct Bigtable: System {
     clients: [Client(name: "west", near: "t1"), Client(name: "east", near: "t2")],
     examples: ["write ana 20", "read ana", "write tom 5"])
   /// A lease needs clocks that run about equally fast.
-  package static let survives = FaultKind.usual.filter { $0 != .clock }
-  package static let parameters: [Parameter<Bigtable>] = [
+  static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let parameters: [Parameter<Bigtable>] = [
     .flag("check", \.check, "whether a server looks at its lock before it does anything"),
     .time(
       "lease", \.lease, .milliseconds(500)...(.seconds(60)), "how long a server keeps its lock in silence"),
     .time("replay", \.replay, .milliseconds(1)...(.seconds(60)), "how long it takes to read a log"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("a server has in its memory what is in the log") { nodes in
       let logs = nodes.filter { $0.id == files }.flatMap(\.disk.logs)
       return logs.isEmpty
@@ -57,38 +57,38 @@ package struct Bigtable: System {
         }
     }
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads, .linearizable]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads, .linearizable]
+  static let eventualInvariants = [
     Invariant<Server>("each tablet has one server") { nodes in
       nodes.flatMap { $0.serving.map(\.place) }.sorted() == Array(tablets.indices)
     }
   ]
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     switch power {
     case .first: Server(id: id, settings: self, disk: Server.Disk(), isFirst: true)
     case .restart(let disk): Server(id: id, settings: self, disk: disk)
     case .wiped: Server(id: id, settings: self, disk: Server.Disk())
     }
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.settings = self }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     .numbers(replicas.logs.flatMap(\.entries).compactMap(\.call))
   }
 }
 
 extension Bigtable {
   /// A tablet in a message, which people read by its rows: `m-p`.
-  package struct Rows: Hashable, Sendable, CustomStringConvertible {
+  struct Rows: Equatable, Sendable, CustomStringConvertible {
     let place: Int
-    package var description: String { tablets[place] }
+    var description: String { tablets[place] }
   }
   /// The changes of a tablet. A change needs the token with which the log was opened last.
   struct Log: Sendable { var token = 1, entries: [Entry] = [] }
   /// The lock of a server. Whoever has lost it gets one with a larger number.
   struct Lock: Sendable { var number = 1, isHeld = true }
   /// Which server has a tablet, and the number of the lock that it held then.
-  struct Owner: Hashable, Sendable { var server: NodeID, lock = 1, token = 1 }
+  struct Owner: Equatable, Sendable { var server: NodeID, lock = 1, token = 1 }
   /// A tablet in the memory of its server, and the changes that are not in the log yet.
   struct Tablet: Sendable {
     let place: Int, token: Int
@@ -96,10 +96,10 @@ extension Bigtable {
   }
 
   /// A server of tablets, the master, the lock service or the file system.
-  package struct Server: Node {
-    package typealias Request = KeyValueRequest
-    package enum Timer: String, CaseIterable, NamedKinds { case beat, replay }
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = KeyValueRequest
+    enum Timer: String, CaseIterable, NamedKinds { case beat, replay }
+    enum Message: NamedKinds {
       /// A server renews its lock, or asks for one with the number 0. The answer brings back its time.
       case renew(lock: Int, at: Instant)
       case renewed(lock: Int, at: Instant)
@@ -116,11 +116,11 @@ extension Bigtable {
       case find(KeyValueRequest, CallID)
       case found(NodeID, KeyValueRequest, CallID)
       case forward(KeyValueRequest, CallID)
-      package static let kinds = [
+      static let kinds = [
         "renew", "renewed", "locks", "serve", "open", "opened", "log", "logged", "closed", "find", "found",
         "forward",
       ]
-      package var kind: Int {
+      var kind: Int {
         switch self {
         case .renew: 0
         case .renewed: 1
@@ -139,13 +139,13 @@ extension Bigtable {
     }
     /// What the master, the lock service and the file system must not forget. A server of tablets has
     /// nothing.
-    package struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Readable {
       var owners = tablets.indices.map { Owner(server: servers[$0 % servers.count]) }
       var locks = servers.map { _ in Lock() }
       var logs = tablets.map { _ in Log() }
       /// How many changes came with an old token.
       var refused = 0
-      package var fields: [Field] {
+      var fields: [Field] {
         let held = locks.indices.filter { locks[$0].isHeld }.map { Value.node(servers[$0]) }
         let changes = logs.flatMap(\.entries).map { Value.text("\($0)") }
         return [
@@ -157,7 +157,7 @@ extension Bigtable {
 
     let id: NodeID
     var settings: Bigtable
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     /// On a server: its tablets, those whose logs it has asked for or reads, and its lock with its end.
     private(set) var serving: [Tablet] = [], asked: [Tablet] = [], reading: [Tablet] = []
     private var lock = 0, leaseEnd = Instant.zero
@@ -173,7 +173,7 @@ extension Bigtable {
       serving = tablets.indices.filter { disk.owners[$0].server == id }.map { Tablet(place: $0, token: 1) }
     }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("serves", .list(.text), "the tablets that a server takes for its own") {
         servers.contains($0.id) ? .list($0.servedTablets) : .none
       },
@@ -181,18 +181,18 @@ extension Bigtable {
         $0.id == Bigtable.lock ? .list($0.lockHolders.map(Value.node)) : .none
       },
     ]
-    package var badge: Badge { reading.isEmpty ? Badge() : Badge("READS", tone: .waiting) }
+    var badge: Badge { reading.isEmpty ? Badge() : Badge("READS", tone: .waiting) }
     private var lockHolders: [NodeID] { servers.filter { disk.locks[$0.index].isHeld } }
     private var servedTablets: [Value] { serving.map { .text(tablets[$0.place]) } }
 
     // MARK: Handlers
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       // Nobody knows how long the leases still run that were given before a crash.
       (heard, stamps) = (servers.map { _ in io.monotonic }, servers.map { _ in nil })
       wake(.beat, &io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       checkLock(&io)
       if timer == .replay { return endReading(&io) }
       io.setTimer(.beat, after: id == master ? .seconds(1) : .milliseconds(250))
@@ -209,7 +209,7 @@ extension Bigtable {
         for tablet in serving { writeNext(of: tablet, &io) }
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       checkLock(&io)
       if servers.contains(id) {
         if !answer(request, call, &io) { io.send(.find(request, call), to: master) }
@@ -217,7 +217,7 @@ extension Bigtable {
         io.reply(.list([.text("ask"), .node(servers[0])]), to: call, .refused)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       checkLock(&io)
       switch message {
       case .renew(let number, let time): renew(number, of: sender, time, &io)
@@ -397,12 +397,12 @@ extension [Replica<Bigtable.Server>] {
 }
 
 extension Bigtable {
-  package static let metrics: [Metric<Bigtable>] = [
+  static let metrics: [Metric<Bigtable>] = [
     Metric("late_writes", .int, "changes that came too late: another server had opened the log") { run in
       .int(run.replicas.disk(of: files).refused)
     }
   ]
-  package static let tables: [Table<Bigtable>] = [
+  static let tables: [Table<Bigtable>] = [
     Table(
       "tablets", "every tablet, its log, and who serves it",
       [

@@ -12,8 +12,8 @@ import Engine
 /// `lww-set` promises only that all replicas become equal: a clock decides which change is the last.
 /// Source: Shapiro, Preguiça, Baquero & Zawirski, SSS 2011; the types are in `ConvergentTypes`.
 /// Left out: forgetting what was removed, so that the state of the sets only grows.
-package struct CRDT: System {
-  package enum DataType: String, CaseIterable, Sendable {
+struct CRDT: System {
+  enum DataType: String, CaseIterable, Sendable {
     case counter
     case gCounter = "g-counter"
     case pnCounter = "pn-counter"
@@ -22,11 +22,11 @@ package struct CRDT: System {
 
     var isSet: Bool { self == .lwwSet || self == .orSet }
   }
-  package var type = DataType.pnCounter
-  package var interval = Duration.seconds(1)
+  var type = DataType.pnCounter
+  var interval = Duration.seconds(1)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "crdt", version: 1, title: "Copies that merge",
     summary: "n1, n2 and n3 take likes or items by themselves, and merge what they know.",
     sources: [
@@ -40,14 +40,14 @@ package struct CRDT: System {
       Client(name: "ann", near: "n1"), Client(name: "ben", near: "n2"), Client(name: "eve", near: "n3"),
     ],
     examples: ["like", "read", "unlike", "add milk", "remove milk"])
-  package static let latency = Duration.milliseconds(20)
-  package static let parameters: [Parameter<CRDT>] = [
+  static let latency = Duration.milliseconds(20)
+  static let parameters: [Parameter<CRDT>] = [
     .choice("type", \.type, "what is shown, and how it is kept; another type begins empty"),
     .time(
       "interval", \.interval, .milliseconds(10)...(.seconds(60)),
       "how long a replica waits before it sends its state again"),
   ]
-  package static let metrics: [Metric<CRDT>] = [
+  static let metrics: [Metric<CRDT>] = [
     Metric("likes", .int, "how many likes were given and not taken back", god: true) { run in
       .int(run.replicas.reduce(0) { $0 + ($1.disk?.likes ?? 0) })
     },
@@ -56,7 +56,7 @@ package struct CRDT: System {
       return .bool(values.allSatisfy { $0 == values.first })
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same values") { servers in
       servers.allSatisfy { $0.disk.values == servers.first?.disk.values }
     },
@@ -73,12 +73,12 @@ package struct CRDT: System {
       }
     },
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var server = Server(id: id, nodes: nodes, settings: self)
     if case .restart(let disk) = power, disk.type == type { server.disk = disk }
     return server
   }
-  package func adjust(_ node: inout Server) {
+  func adjust(_ node: inout Server) {
     if node.disk.type == type {
       node.settings = self
     } else {
@@ -87,7 +87,7 @@ package struct CRDT: System {
   }
 
   /// What a replica knows.
-  package enum State: Hashable, Sendable, CustomStringConvertible {
+  enum State: Equatable, Sendable, CustomStringConvertible {
     case counter(Int)
     case gCounter(GCounter), pnCounter(PNCounter), lwwSet(LWWSet), orSet(ORSet)
 
@@ -101,7 +101,7 @@ package struct CRDT: System {
         case .orSet: .orSet(ORSet())
         }
     }
-    package var value: Value {
+    var value: Value {
       switch self {
       case .counter(let count): .int(count)
       case .gCounter(let counter): .int(counter.value)
@@ -146,15 +146,15 @@ package struct CRDT: System {
         .list(set.additions.map { .text("\($0)") })
       }
     }
-    package var description: String { "\(shown == .none ? value : shown)" }
+    var description: String { "\(shown == .none ? value : shown)" }
   }
 }
 
 extension CRDT {
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case like, unlike, read
     case add(String), remove(String)
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("like", [], "adds one to the likes"), Usage("unlike", [], "takes one like back"),
         Usage("add", ["ITEM"], "puts an item into the cart"),
@@ -162,7 +162,7 @@ extension CRDT {
         Usage("read", [], "tells the number of likes, or what is in the cart"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch words.map(\.text) {
       case ["like"]: self = .like
       case ["unlike"]: self = .unlike
@@ -172,28 +172,28 @@ extension CRDT {
       default: return nil
       }
     }
-    package var effect: Operation.Effect { if case .read = self { .read } else { .none } }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { if case .read = self { .read } else { .none } }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
-  package struct Server: Node {
-    package typealias Request = CRDT.Request
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = CRDT.Request
+    enum Message: NamedKinds {
       case update(Update)
-      package static var kinds: [String] { ["update"] }
-      package var kind: Int { 0 }
+      static var kinds: [String] { ["update"] }
+      var kind: Int { 0 }
     }
     /// A state on its way; with `type counter`, only the likes that are new.
-    package struct Update: Sendable, CustomStringConvertible {
+    struct Update: Sendable, CustomStringConvertible {
       let type: DataType, counter: State, set: State
-      package var description: String {
+      var description: String {
         if case .counter(let count) = counter { return "+\(count)" }
         return (type.isSet ? set : counter).shown.description
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case send }
-    package struct Disk: Sendable {
+    enum Timer: String, CaseIterable, NamedKinds { case send }
+    struct Disk: Sendable {
       fileprivate let type: DataType
       fileprivate var counter: State, set: State
       /// With `type counter`, the likes that the others have not been told of.
@@ -217,14 +217,14 @@ extension CRDT {
 
     fileprivate let id: NodeID, nodes: [NodeID]
     fileprivate var settings: CRDT
-    package fileprivate(set) var disk: Disk
+    fileprivate(set) var disk: Disk
 
     fileprivate init(id: NodeID, nodes: [NodeID], settings: CRDT) {
       (self.id, self.nodes, self.settings) = (id, nodes, settings)
       disk = Disk(type: settings.type, replicas: nodes.count)
     }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("value", .any, "what it tells its clients: the number of likes, or the items") {
         $0.disk.state.value
       },
@@ -232,15 +232,15 @@ extension CRDT {
         $0.disk.state.shown
       },
     ]
-    package mutating func start(_ io: inout Effects<Self>) { io.setTimer(.send, after: settings.interval) }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) { io.setTimer(.send, after: settings.interval) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       var counter = disk.counter
       if case .counter = counter { (counter, disk.unsent) = (.counter(disk.unsent), 0) }
       io.broadcast(
         .update(Update(type: disk.type, counter: counter, set: disk.set)), to: nodes.filter { $0 != id })
       io.setTimer(.send, after: settings.interval)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       guard case .update(let update) = message else { return }
       let before = disk.state.value
       disk.counter.merge(update.counter)
@@ -248,7 +248,7 @@ extension CRDT {
       if disk.state.value != before { io.note("holds \(disk.state.value) now, and held \(before)") }
     }
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       if case .read = request { return io.reply(disk.state.value, to: call) }
       guard !disk.taken.contains(call.number) else { return io.reply(.none, to: call) }
       guard carryOut(request, at: io.clock) else {

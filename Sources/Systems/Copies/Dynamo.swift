@@ -18,15 +18,15 @@ import Engine
 /// 4.6.
 /// Left out: nodes that join or leave, gossip about them, and Merkle trees, with which homes compare all
 /// keys.
-package struct Dynamo: System {
-  package var n = 3, r = 2, w = 2
-  package var handoff = true
-  package var context = true
-  package var patience = Duration.milliseconds(100)
-  package var retry = Duration.seconds(1)
+struct Dynamo: System {
+  var n = 3, r = 2, w = 2
+  var handoff = true
+  var context = true
+  var patience = Duration.milliseconds(100)
+  var retry = Duration.seconds(1)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "dynamo", version: 1, title: "The cart that never says no",
     summary: "A ring of five nodes keeps shopping carts, and takes every write.",
     sources: ["DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007"],
@@ -34,11 +34,11 @@ package struct Dynamo: System {
     shape: .ring, nodes: ["A", "B", "C", "D", "E"],
     clients: [Client(name: "mia", near: "A"), Client(name: "tom", near: "D")],
     examples: ["add cart book", "add cart hat", "remove cart pen", "read cart"])
-  package static let latency = Duration.milliseconds(10)
+  static let latency = Duration.milliseconds(10)
   /// An acknowledged write may be missing only if a write that knew of it has replaced it.
-  package static let keepsOnlyLastWrite = false
-  package static let hasOrderedReads = false
-  package static let parameters: [Parameter<Dynamo>] = [
+  static let keepsOnlyLastWrite = false
+  static let hasOrderedReads = false
+  static let parameters: [Parameter<Dynamo>] = [
     .count("n", \.n, 1...5, "N: how many homes a cart has"),
     .count("r", \.r, 1...5, "R: how many nodes a read waits for"),
     .count("w", \.w, 1...5, "W: how many nodes must have stored a write before it is ok"),
@@ -51,7 +51,7 @@ package struct Dynamo: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a node waits before it tries again to hand a cart over"),
   ]
-  package static let tables: [Table<Dynamo>] = [
+  static let tables: [Table<Dynamo>] = [
     Table(
       "siblings", "every version that a node keeps beside another one of the same cart",
       [
@@ -85,7 +85,7 @@ package struct Dynamo: System {
       }
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("of two versions that a node keeps, neither writer knew of the other") { servers in
       servers.allSatisfy { $0.disk.carts.allSatisfy { $0.versions == $0.versions.latest } }
     },
@@ -95,8 +95,8 @@ package struct Dynamo: System {
     },
   ]
   private struct Numbered: Hashable { let key: String, dot: Dot }
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked]
+  static let eventualInvariants = [
     Invariant<Server>("all homes of a cart hold the same versions") { servers in
       servers.allSatisfy { server in
         server.disk.carts.allSatisfy { cart in
@@ -108,13 +108,13 @@ package struct Dynamo: System {
     Invariant<Server>("no cart waits for its home") { servers in servers.allSatisfy(\.disk.owed.isEmpty) },
   ]
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
+  func adjust(_ node: inout Server) { node.settings = self }
   /// A write counts as held while there is a version that knew of it.
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     let disks = replicas.compactMap(\.disk)
     return .numbers(
       disks.flatMap(\.written).filter { write in
@@ -123,31 +123,31 @@ package struct Dynamo: System {
   }
 
   /// A cart as one write left it.
-  package struct Version: Versioned, CustomStringConvertible {
-    package let key: String, items: [String]
-    package let clock: DottedVersionVector
+  struct Version: Versioned, CustomStringConvertible {
+    let key: String, items: [String]
+    let clock: DottedVersionVector
     /// The number of the operation that wrote it. The protocol does not use it; checks do.
-    package let call: Int
+    let call: Int
     /// The items as people read them.
-    package var content: String { items.isEmpty ? "nothing" : items.joined(separator: "+") }
-    package var description: String { "\(content) \(clock)" }
+    var content: String { items.isEmpty ? "nothing" : items.joined(separator: "+") }
+    var description: String { "\(content) \(clock)" }
   }
 }
 
 extension Dynamo {
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case read(key: String)
     case add(key: String, item: String)
     case remove(key: String, item: String)
 
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("add", ["CART", "ITEM"], "puts an item into a cart"),
         Usage("remove", ["CART", "ITEM"], "takes an item out of a cart"),
         Usage("read", ["CART"], "answers with the items of all versions together"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("read", 2): self = .read(key: words[1].text)
       case ("add", 3): self = .add(key: words[1].text, item: words[2].text)
@@ -155,16 +155,16 @@ extension Dynamo {
       default: return nil
       }
     }
-    package var effect: Operation.Effect { if case .read = self { .read } else { .write } }
+    var effect: Operation.Effect { if case .read = self { .read } else { .write } }
     /// Reads have no key, because the engine would expect them to return all items that were added.
-    package var key: String? { if case .read = self { nil } else { cart } }
-    package var input: Value? {
+    var key: String? { if case .read = self { nil } else { cart } }
+    var input: Value? {
       switch self {
       case .read: nil
       case .add(_, let item), .remove(_, let item): .text(item)
       }
     }
-    package var cart: String {
+    var cart: String {
       switch self {
       case .read(let key), .add(let key, _), .remove(let key, _): key
       }

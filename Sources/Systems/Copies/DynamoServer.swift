@@ -2,17 +2,17 @@ import Engine
 
 extension Dynamo {
   /// One node of the ring: it keeps carts, and carries out the requests of the clients beside it.
-  package struct Server: Node {
-    package typealias Request = Dynamo.Request
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = Dynamo.Request
+    enum Message: NamedKinds {
       case get(key: String, op: Int)
       case got([Version], op: Int)
       /// `home` is the node for which the receiver stands in; nil if the receiver is a home.
       case put(key: String, [Version], home: NodeID?)
       /// The writes of a cart that the sender knows of now.
       case stored(key: String, KnownWrites, home: NodeID?)
-      package static var kinds: [String] { ["get", "got", "put", "stored"] }
-      package var kind: Int {
+      static var kinds: [String] { ["get", "got", "put", "stored"] }
+      var kind: Int {
         switch self {
         case .get: 0
         case .got: 1
@@ -21,24 +21,24 @@ extension Dynamo {
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       /// Some nodes have not answered the request with this number.
       case patience(Int)
       case retry
-      package static var kinds: [String] { ["patience", "retry"] }
-      package var kind: Int { if case .patience = self { 0 } else { 1 } }
+      static var kinds: [String] { ["patience", "retry"] }
+      var kind: Int { if case .patience = self { 0 } else { 1 } }
     }
-    package struct Cart: Sendable { package let key: String, versions: [Version] }
+    struct Cart: Sendable { let key: String, versions: [Version] }
     /// A cart that a home has not confirmed yet. It is a hint if another node wrote the cart, and this one
     /// stands in for the home.
-    package struct Owed: Hashable, Sendable { package let key: String, home: NodeID, isHint: Bool }
-    package struct Disk: Sendable, Readable {
-      package fileprivate(set) var carts: [Cart] = []
-      package fileprivate(set) var owed: [Owed] = []
+    struct Owed: Equatable, Sendable { let key: String, home: NodeID, isHint: Bool }
+    struct Disk: Sendable, Readable {
+      fileprivate(set) var carts: [Cart] = []
+      fileprivate(set) var owed: [Owed] = []
       /// The writes that this node made. It numbers them, and a copy of a request must not write twice.
-      package fileprivate(set) var written: [Version] = []
-      package func versions(of key: String) -> [Version] { carts.first { $0.key == key }?.versions ?? [] }
-      package var fields: [Field] {
+      fileprivate(set) var written: [Version] = []
+      func versions(of key: String) -> [Version] { carts.first { $0.key == key }?.versions ?? [] }
+      var fields: [Field] {
         carts.map { Field(name: $0.key, value: .list($0.versions.map { .text($0.description) })) }
           + owed.filter(\.isHint).map { Field(name: "hint", value: .list([.text($0.key), .node($0.home)])) }
       }
@@ -58,7 +58,7 @@ extension Dynamo {
 
     let id: NodeID, nodes: [NodeID]
     var settings: Dynamo
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     private let ring: HashRing
     private var open: [Open] = []
     private var isWaiting = false
@@ -70,7 +70,7 @@ extension Dynamo {
     /// The first N nodes of the preference list of a cart.
     func homes(of key: String) -> [NodeID] { Array(ring.nodes(after: key).prefix(settings.n)) }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("cart", .text, "the items of the cart that is named cart") { node in
         node.cartVersions.first.map { .text($0.content) } ?? .none
       },
@@ -82,7 +82,7 @@ extension Dynamo {
         .list(node.cartVersions.map { .text($0.clock.description) })
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       if disk.owed.contains(where: \.isHint) { return Badge("HINT", tone: .waiting) }
       return Badge(homes(of: "cart").contains(id) ? "HOME" : "")
     }
@@ -92,8 +92,8 @@ extension Dynamo {
       return others.isEmpty ? .none : .text(others.joined(separator: " "))
     }
 
-    package mutating func start(_ io: inout Effects<Self>) { handOver(&io) }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) { handOver(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .retry: handOver(&io)
       case .patience(let number):
@@ -102,14 +102,14 @@ extension Dynamo {
       }
     }
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard !open.contains(where: { $0.call.number == call.number }) else { return }
       guard !disk.written.contains(where: { $0.call == call.number }) else { return }
       open.append(Open(call: call, request: request))
       askHomes(open.count - 1, &io)
       proceed(&io)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .get(let key, let number): io.send(.got(disk.versions(of: key), op: number), to: sender)
       case .got(let versions, let number):

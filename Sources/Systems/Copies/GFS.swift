@@ -21,11 +21,11 @@ import Engine
 /// checksums.
 /// Left out: copies of the master, files of more than one chunk, and apps that remember where a chunk is. An
 /// append carries all records of its chunk, so that a server that has missed some gets them.
-package struct GFS: System {
-  package enum Placement: String, CaseIterable, Sendable { case any, racks }
-  package enum Repair: String, CaseIterable, Sendable { case number, fewest }
-  package var placement = Placement.racks, repair = Repair.fewest, checksum = true
-  package var copying = Duration.milliseconds(500), lease = Duration.seconds(2)
+struct GFS: System {
+  enum Placement: String, CaseIterable, Sendable { case any, racks }
+  enum Repair: String, CaseIterable, Sendable { case number, fewest }
+  var placement = Placement.racks, repair = Repair.fewest, checksum = true
+  var copying = Duration.milliseconds(500), lease = Duration.seconds(2)
 
   static let chunks = 1...24, copies = 3
   static let servers = (0..<6).map(NodeID.init), master = NodeID(6), app = NodeID(7)
@@ -52,16 +52,16 @@ package struct GFS: System {
     return (0..<Self.copies).map { NodeID(servers[($0 + group) % Self.copies]) }
   }
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "gfs", version: 1, title: "A file system on disks that die",
     summary: "Six servers keep three copies of each of 24 chunks; a master has lost copies replaced.",
     sources: ["Ghemawat, Gobioff & Leung, The Google File System, SOSP 2003"],
     leftOut: "copies of the master, files of more than one chunk, and apps that remember where a chunk is",
     shape: .tiers, nodes: ["s1", "s2", "s3", "s4", "s5", "s6", "master", "app"],
     clients: [Client(name: "user", near: "app")], examples: ["read 7", "append 7 ana"])
-  package static let keepsOnlyLastWrite = false
-  package static let parameters: [Parameter<GFS>] = [
+  static let keepsOnlyLastWrite = false
+  static let parameters: [Parameter<GFS>] = [
     .choice("placement", \.placement, "where copies go: to any servers, or to different racks if they can"),
     .choice("repair", \.repair, "which chunk gets a new copy first: by its number, or that with the fewest"),
     .flag("checksum", \.checksum, "whether a server notices that a bit of a copy has flipped"),
@@ -71,7 +71,7 @@ package struct GFS: System {
       "lease", \.lease, .milliseconds(500)...(.seconds(60)),
       "how long a server is silent until it counts as dead"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("copies of one version have the same records, in the same order") { nodes in
       let disks = nodes.map(\.disk)
       return chunks.allSatisfy { chunk in
@@ -82,8 +82,8 @@ package struct GFS: System {
       }
     }
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+  static let eventualInvariants = [
     Invariant<Server>("each chunk has three copies, and no other server has an old one") { nodes in
       nodes.flatMap(\.disk.places).allSatisfy { place in
         let having = nodes.filter { $0.disk[place.chunk] != nil }.map(\.id)
@@ -92,9 +92,9 @@ package struct GFS: System {
     }
   ]
   /// Each chunk may lack a copy.
-  package var recovery: Duration { Self.settling + copying * Self.chunks.count }
+  var recovery: Duration { Self.settling + copying * Self.chunks.count }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, settings: self, disk: disk) }
     var disk = Server.Disk()
     if id == Self.master {
@@ -104,8 +104,8 @@ package struct GFS: System {
     }
     return Server(id: id, settings: self, disk: disk)
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.settings = self }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // The first of its servers that has the chunk is the next primary, also while it is down.
     .numbers(
       replicas.places.flatMap { place -> [Int] in
@@ -114,19 +114,19 @@ package struct GFS: System {
       })
   }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case read(key: String)
     case append(key: String, value: String)
     /// A fault that no command of the program has: it is given at a server.
     case flip(chunk: Int)
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("read", ["KEY"], "answers with the values of the key; 1 to 24 are chunks"),
         Usage("append", ["KEY", "VALUE"], "adds a value to the chunk of the key"),
         Usage("flip", ["CHUNK"], "flips a bit of this chunk on the disk of the server that is asked"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("read", 2): self = .read(key: words[1].text)
       case ("append", 3): self = .append(key: words[1].text, value: words[2].text)
@@ -136,23 +136,23 @@ package struct GFS: System {
       default: return nil
       }
     }
-    package var effect: Operation.Effect {
+    var effect: Operation.Effect {
       switch self {
       case .read: .read
       case .append: .write
       case .flip: .none
       }
     }
-    package var key: String? {
+    var key: String? {
       switch self {
       case .read(let key), .append(let key, _): key
       case .flip: nil
       }
     }
-    package var input: Value? { if case .append(_, let value) = self { .text(value) } else { nil } }
+    var input: Value? { if case .append(_, let value) = self { .text(value) } else { nil } }
   }
   /// A read returns all values, so this list is empty.
-  package static func initial(of key: String) -> Value { .list([]) }
+  static func initial(of key: String) -> Value { .list([]) }
 }
 
 // MARK: - What is seen from outside
@@ -194,7 +194,7 @@ extension GFS {
       return State(chunk: place.chunk, signs: signs)
     }
   }
-  package static let metrics: [Metric<GFS>] = [
+  static let metrics: [Metric<GFS>] = [
     Metric("lacking", .int, "the chunks with fewer than three copies that can be read") { run in
       .int(states(in: run.replicas).count { $0.copies < copies })
     },
@@ -202,7 +202,7 @@ extension GFS {
       .int(states(in: run.replicas).count { $0.word == "lost" })
     },
   ]
-  package static let tables: [Table<GFS>] = [
+  static let tables: [Table<GFS>] = [
     Table(
       "chunks", "every chunk, with its copies",
       [

@@ -2,10 +2,10 @@ import Engine
 
 extension GFS {
   /// What a client has appended. The number of its operation tells equal records apart.
-  package struct Record: Hashable, Sendable, CustomStringConvertible {
+  struct Record: Hashable, Sendable, CustomStringConvertible {
     let key: String, call: Int
     var value: String
-    package var description: String { "\(key)=\(value)" }
+    var description: String { "\(key)=\(value)" }
   }
   /// A copy of a chunk on a disk.
   struct Copy: Sendable {
@@ -14,7 +14,7 @@ extension GFS {
     var isDamaged = false
   }
   /// Which servers have a chunk, as the master has decided it.
-  package struct Place: Hashable, Sendable, Readable {
+  struct Place: Equatable, Sendable, Readable {
     let chunk: Int
     /// It grows with each change. So a copy that has missed one is known by its version.
     var version = 1
@@ -25,7 +25,7 @@ extension GFS {
 
     /// The way of a record.
     var chain: [NodeID] { holders + (joining.map { [$0] } ?? []) }
-    package var fields: [Field] {
+    var fields: [Field] {
       [
         Field(name: "chunk", value: .int(chunk)), Field(name: "version", value: .int(version)),
         Field(name: "on", value: .list(chain.map(Value.node))),
@@ -34,10 +34,10 @@ extension GFS {
   }
 
   /// A server with its disk, the master, or the app that clients ask.
-  package struct Server: Node {
-    package typealias Request = GFS.Request
-    package enum Timer: String, CaseIterable, NamedKinds { case beat, copy }
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = GFS.Request
+    enum Timer: String, CaseIterable, NamedKinds { case beat, copy }
+    enum Message: NamedKinds {
       /// The versions of the 24 chunks on a server, 0 for none, and the time on its clock.
       case alive([Int], at: Instant)
       case lease(at: Instant)
@@ -57,10 +57,10 @@ extension GFS {
       /// The whole chain has the record of this operation.
       case stored(call: Int)
 
-      package static let kinds = [
+      static let kinds = [
         "alive", "lease", "lead", "discard", "find", "found", "fetch", "data", "add", "store", "stored",
       ]
-      package var kind: Int {
+      var kind: Int {
         switch self {
         case .alive: 0
         case .lease: 1
@@ -76,7 +76,7 @@ extension GFS {
         }
       }
     }
-    package struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Readable {
       private var copies: [Copy?] = chunks.map { _ in nil }
       /// On the master.
       var places: [Place] = []
@@ -85,7 +85,7 @@ extension GFS {
         set { copies[chunk - 1] = newValue }
       }
       var versions: [Int] { copies.map { $0?.version ?? 0 } }
-      package var fields: [Field] {
+      var fields: [Field] {
         if !places.isEmpty {
           let rows = places.filter { $0.version > 1 }.map { $0.fields.map(\.value) }
           return [Field(name: "changed", value: .table(rows))]
@@ -107,7 +107,7 @@ extension GFS {
 
     let id: NodeID
     var settings: GFS
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     /// On a server: when its lease ends, and what is being copied to it, one chunk after the other.
     private var leaseEnd = Instant.zero
     private(set) var arriving: [Arrival] = []
@@ -119,7 +119,7 @@ extension GFS {
 
     init(id: NodeID, settings: GFS, disk: Disk) { (self.id, self.settings, self.disk) = (id, settings, disk) }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("copies", .int, "of a server: how many chunks are on its disk") { node in
         servers.contains(node.id) ? .int(node.disk.versions.count { $0 > 0 }) : .none
       },
@@ -133,17 +133,17 @@ extension GFS {
         $0.id == app ? .int($0.jobs.count) : .none
       },
     ]
-    package var badge: Badge { arriving.isEmpty ? Badge() : Badge("COPY", tone: .waiting) }
+    var badge: Badge { arriving.isEmpty ? Badge() : Badge("COPY", tone: .waiting) }
     private var deadServers: [NodeID] { servers.filter { !alive.contains($0) } }
 
     // MARK: Handlers
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       heard = servers.map { _ in io.monotonic }
       (stamps, reports) = (servers.map { _ in .zero }, servers.map { _ in [] })
       wake(.beat, &io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       if timer == .copy { return endCopy(&io) }
       io.setTimer(.beat, after: id == master ? .seconds(1) : .milliseconds(250))
       switch id {
@@ -152,7 +152,7 @@ extension GFS {
       default: report(&io)
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .flip(let chunk): flip(chunk, call, &io)
       case .read, .append:
@@ -165,7 +165,7 @@ extension GFS {
         }
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .alive(let versions, let time): hear(versions, at: time, from: sender, &io)
       case .lease(let time): leaseEnd = max(leaseEnd, time + settings.lease)

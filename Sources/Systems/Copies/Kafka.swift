@@ -17,19 +17,19 @@ import Engine
 /// In-sync replicas: Wang et al., Building a Replicated Logging System with Apache Kafka, VLDB 2015, and the
 /// Kafka Improvement Proposals 101 (truncation by epochs) and 497 (changes of the in-sync replicas).
 /// Left out: copies of the controller, clients that find the leader themselves, and records that are deleted.
-package struct Kafka: System {
-  package enum Acks: String, CaseIterable, Sendable { case zero, one, all }
-  package enum Commit: String, CaseIterable, Sendable { case before, after, together }
-  package var acks = Acks.all, minInSync = 2, unclean = false, patience = Duration.seconds(1)
-  package var commit = Commit.together, keys = false
+struct Kafka: System {
+  enum Acks: String, CaseIterable, Sendable { case zero, one, all }
+  enum Commit: String, CaseIterable, Sendable { case before, after, together }
+  var acks = Acks.all, minInSync = 2, unclean = false, patience = Duration.seconds(1)
+  var commit = Commit.together, keys = false
 
   static let partitions = 2, brokers = [NodeID(0), NodeID(1), NodeID(2)], controller = NodeID(3)
   static let consumers = [NodeID(4), NodeID(5)], bank = NodeID(6), nodes = bank.index + 1
   /// Records with the same key go to the same partition.
   static func partition(of key: String) -> Int { key.utf8.reduce(0) { $0 + Int($1) } % partitions }
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "kafka", version: 1, title: "A log that many can read",
     summary: "Three brokers keep two logs of payments; two apps read them, and a bank books each payment.",
     sources: [
@@ -40,8 +40,8 @@ package struct Kafka: System {
       "copies of the controller, clients that find the leader themselves, and records that are deleted",
     shape: .tiers, nodes: ["n1", "n2", "n3", "ctl", "app1", "app2", "bank"],
     clients: [Client(name: "shop", near: "n1", tries: 3)], examples: ["send ana 20", "send ben 30"])
-  package static let keepsOnlyLastWrite = false
-  package static let parameters: [Parameter<Kafka>] = [
+  static let keepsOnlyLastWrite = false
+  static let parameters: [Parameter<Kafka>] = [
     .choice(
       "acks", \.acks, "who must have a record before its client is told ok: nobody, its leader, or all"),
     .count("min_insync", \.minInSync, 1...3, "how many replicas must be in sync for an ok with acks all"),
@@ -52,7 +52,7 @@ package struct Kafka: System {
     .choice("commit", \.commit, "when the offset is written down: before, after or together with a booking"),
     .flag("keys", \.keys, "whether the bank refuses a payment that it has booked already"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("brokers have the same records up to the high watermark") { servers in
       let logs = servers.filter { brokers.contains($0.id) }.map(\.disk.logs)
       return (0..<partitions).allSatisfy { partition in
@@ -63,8 +63,8 @@ package struct Kafka: System {
     },
     Invariant("no payment is booked twice") { servers in !servers.contains(where: \.hasDoubled) },
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked]
+  static let eventualInvariants = [
     Invariant<Server>("each partition has a leader, and all replicas are in sync") { servers in
       servers.filter { $0.id == controller }.flatMap(\.disk.cluster.partitions).allSatisfy {
         $0.leader != nil && $0.inSync.count == brokers.count
@@ -76,27 +76,27 @@ package struct Kafka: System {
     },
   ]
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, settings: self, disk: disk) }
     return Server(id: id, settings: self, disk: Server.Disk())
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.settings = self }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     .numbers((0..<Self.partitions).flatMap { replicas.records(of: $0) }.map(\.call))
   }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case send(key: String, value: String)
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [Usage("send", ["KEY", "VALUE"], "adds a record to the partition of its key")]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       guard words.count == 3, words[0].text == "send" else { return nil }
       self = .send(key: words[1].text, value: words[2].text)
     }
-    package var effect: Operation.Effect { .write }
-    package var key: String? { if case .send(let key, _) = self { key } else { nil } }
-    package var input: Value? { if case .send(_, let value) = self { .text(value) } else { nil } }
+    var effect: Operation.Effect { .write }
+    var key: String? { if case .send(let key, _) = self { key } else { nil } }
+    var input: Value? { if case .send(_, let value) = self { .text(value) } else { nil } }
   }
 }
 
@@ -113,7 +113,7 @@ extension [Replica<Kafka.Server>] {
 }
 
 extension Kafka {
-  package static let tables: [Table<Kafka>] = [
+  static let tables: [Table<Kafka>] = [
     Table(
       "records", "every record of the topic, as the apps will get it",
       [

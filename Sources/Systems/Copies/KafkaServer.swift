@@ -3,33 +3,33 @@ import Engine
 extension Kafka {
   /// What a client has sent, and the epoch of the leader that took it. The number of its operation tells
   /// equal records apart.
-  package struct Record: Hashable, Sendable, CustomStringConvertible {
+  struct Record: Hashable, Sendable, CustomStringConvertible {
     let key: String, value: String, call: Int
     var epoch = 0
-    package var description: String { "\(key)=\(value)" }
+    var description: String { "\(key)=\(value)" }
   }
   /// The records of a partition on a broker. Those before the high watermark are on all in-sync replicas.
   struct Log: Sendable { var records: [Record] = [], watermark = 0 }
   /// Who leads a partition, in which epoch, and who is in sync. Each change has a version.
-  struct Leadership: Hashable, Sendable {
+  struct Leadership: Equatable, Sendable {
     var leader: NodeID?
     var inSync: [NodeID]
     var epoch = 1, version = 1
   }
   /// What the controller has decided, and the offsets that consumers have committed.
-  package struct Cluster: Sendable {
+  struct Cluster: Sendable {
     var change = 1, generation = 1
     var partitions = (0..<Kafka.partitions).map { Leadership(leader: brokers[$0], inSync: brokers) }
     var readers = consumers, offsets = Array(repeating: 0, count: Kafka.partitions)
   }
   /// A payment that the bank has booked: a record, and its place in its partition.
-  package struct Line: Hashable, Sendable { let record: Record, partition: Int, index: Int }
+  struct Line: Equatable, Sendable { let record: Record, partition: Int, index: Int }
 
   /// A broker, the controller, a consumer or the bank.
-  package struct Server: Node {
-    package typealias Request = Kafka.Request
-    package enum Timer: String, CaseIterable, NamedKinds { case heartbeat }
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = Kafka.Request
+    enum Timer: String, CaseIterable, NamedKinds { case heartbeat }
+    enum Message: NamedKinds {
       /// A node runs, and has heard of so many changes.
       case alive(change: Int)
       case cluster(Cluster)
@@ -46,11 +46,11 @@ extension Kafka {
       case commit(partition: Int, offset: Int)
       case committed(partition: Int, offset: Int)
 
-      package static let kinds = [
+      static let kinds = [
         "alive", "cluster", "alter", "forward", "fetch", "records", "truncate", "book", "booked", "commit",
         "committed",
       ]
-      package var kind: Int {
+      var kind: Int {
         switch self {
         case .alive: 0
         case .cluster: 1
@@ -66,7 +66,7 @@ extension Kafka {
         }
       }
     }
-    package struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Readable {
       /// What the controller has decided, as far as this node knows.
       var cluster = Cluster()
       var logs = Array(repeating: Log(), count: partitions)
@@ -75,7 +75,7 @@ extension Kafka {
       /// How many records a leader had when its epoch began.
       var starts = Array(repeating: 0, count: partitions)
       var lines: [Line] = []
-      package var fields: [Field] {
+      var fields: [Field] {
         let leaders = cluster.partitions.map { $0.leader.map(Value.node) ?? .none }
         let logs = logs.enumerated().map { index, log in
           Field(name: "log \(index)", value: .list(log.records.map { .text("\($0)") }))
@@ -99,7 +99,7 @@ extension Kafka {
 
     let id: NodeID
     var settings: Kafka
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     /// On a leader: who fetches, by partition and node, and which clients wait for the high watermark.
     private var fetches: [[Fetch]] = [], pending: [Pending] = []
     private var readings: [Reading?] = Array(repeating: nil, count: partitions)
@@ -116,7 +116,7 @@ extension Kafka {
     private var cluster: Cluster { disk.cluster }
     var leads: [Int] { disk.logs.indices.filter { cluster.partitions[$0].leader == id && id != controller } }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("leads", .list(.int), "of a broker: the partitions that it leads, as far as it knows") {
         .list($0.leads.map(Value.int))
       },
@@ -127,14 +127,14 @@ extension Kafka {
         "booked", .list(.text), "of the bank: the payments that it has booked, oldest first"
       ) { node in .list(node.disk.lines.map { .text($0.record.description) }) },
     ]
-    package var badge: Badge { leads.isEmpty ? Badge() : Badge("LEAD", tone: .strong) }
+    var badge: Badge { leads.isEmpty ? Badge() : Badge("LEAD", tone: .strong) }
     private var reads: [Int] { readings.indices.filter { readings[$0] != nil } }
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       heard = Array(repeating: io.monotonic, count: nodes)
       fetches = heard.map { now in Array(repeating: Fetch(caughtUp: now), count: nodes) }
       wake(.heartbeat, &io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       io.setTimer(.heartbeat, after: .milliseconds(250))
       if id == controller { return elect(&io) }
       if id == bank { return }
@@ -149,7 +149,7 @@ extension Kafka {
         }
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .alive(let change):
         heard[sender.index] = io.monotonic
@@ -190,7 +190,7 @@ extension Kafka {
       case .committed(let partition, let offset): end(.commit, partition, offset, &io)
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard case .send(let key, let value) = request else { return }
       if brokers.contains(id) {
         if settings.acks == .zero { io.reply(.none, to: call) }

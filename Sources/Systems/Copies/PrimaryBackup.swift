@@ -13,14 +13,14 @@ import Engine
 /// means that two hosts know of the request. Budhiraja, Marzullo, Schneider & Toueg, The Primary-Backup
 /// Approach, 1993.
 /// Left out: a takeover without an operator, and a second backup.
-package struct PrimaryBackup: System {
-  package enum Mode: String, CaseIterable, Sendable { case async, sync }
-  package var mode = Mode.sync
-  package var every = Duration.milliseconds(500)
-  package var retry = Duration.milliseconds(500)
+struct PrimaryBackup: System {
+  enum Mode: String, CaseIterable, Sendable { case async, sync }
+  var mode = Mode.sync
+  var every = Duration.milliseconds(500)
+  var retry = Duration.milliseconds(500)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "primary-backup", version: 1, title: "A primary and one backup",
     summary: "n1 takes writes and copies them to n2; an operator can let n2 take over.",
     sources: [
@@ -31,9 +31,9 @@ package struct PrimaryBackup: System {
     nodes: ["n1", "n2"],
     clients: [Client(name: "c", near: "n1", tries: 2)], examples: ["add ana", "read", "promote"],
     epoch: "epoch", leader: "primary", strip: "log")
-  package static let latency = Duration.milliseconds(20)
-  package static let keepsOnlyLastWrite = false
-  package static let parameters: [Parameter<PrimaryBackup>] = [
+  static let latency = Duration.milliseconds(20)
+  static let keepsOnlyLastWrite = false
+  static let parameters: [Parameter<PrimaryBackup>] = [
     .choice("mode", \.mode, "sync: a write is ok when both hold it; async: when the primary does"),
     .time(
       "every", \.every, .milliseconds(1)...(.seconds(60)),
@@ -42,14 +42,14 @@ package struct PrimaryBackup: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long the primary waits before it sends again what the backup has not confirmed"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("at most one node is primary in each epoch") { replicas in
       let epochs = replicas.filter { $0.disk.role == .primary }.map(\.disk.epoch)
       return Set(epochs).count == epochs.count
     }
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+  static let eventualInvariants = [
     Invariant<Server>("there is one primary, and no request waits") { replicas in
       replicas.count { $0.disk.role == .primary } == 1 && replicas.allSatisfy(\.pending.isEmpty)
     },
@@ -57,7 +57,7 @@ package struct PrimaryBackup: System {
       replicas.allSatisfy { $0.disk.log == replicas.first?.disk.log }
     },
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk()
     switch power {
     case .first:
@@ -67,28 +67,28 @@ package struct PrimaryBackup: System {
     }
     return Server(other: nodes.first { $0 != id } ?? id, settings: self, disk: disk)
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func epoch(of node: Server) -> Int? { node.disk.epoch }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.settings = self }
+  func epoch(of node: Server) -> Int? { node.disk.epoch }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // The primary of the latest epoch decides, also while it is down: its disk comes back with it.
     let primaries = replicas.compactMap(\.disk).filter { $0.role == .primary }
     return .numbers(primaries.max { $0.epoch < $1.epoch }?.log.map(\.call) ?? [])
   }
   /// A read returns all writes, so this list is empty.
-  package static func initial(of key: String) -> Value { .list([]) }
+  static func initial(of key: String) -> Value { .list([]) }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case add(String)
     case read, promote
 
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("add", ["VALUE"], "adds a value to the log"),
         Usage("read", [], "answers with all values"),
         Usage("promote", [], "an operator tells the backup to take over"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("add", 2): self = .add(words[1].text)
       case ("read", 1): self = .read
@@ -96,28 +96,28 @@ package struct PrimaryBackup: System {
       default: return nil
       }
     }
-    package var effect: Operation.Effect {
+    var effect: Operation.Effect {
       switch self {
       case .add: .write
       case .read: .read
       case .promote: .none
       }
     }
-    package var key: String? { if case .promote = self { nil } else { "log" } }
-    package var input: Value? { if case .add(let value) = self { .text(value) } else { nil } }
+    var key: String? { if case .promote = self { nil } else { "log" } }
+    var input: Value? { if case .add(let value) = self { .text(value) } else { nil } }
   }
   /// A write. The number of its operation tells equal values apart.
-  package struct Entry: Hashable, Sendable, CustomStringConvertible {
-    package let value: String, call: Int
-    package var description: String { value }
+  struct Entry: Equatable, Sendable, CustomStringConvertible {
+    let value: String, call: Int
+    var description: String { value }
   }
 }
 
 extension PrimaryBackup {
-  package struct Server: Node {
-    package typealias Request = PrimaryBackup.Request
-    package enum Role: String, Sendable { case primary, backup }
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = PrimaryBackup.Request
+    enum Role: String, Sendable { case primary, backup }
+    enum Message: NamedKinds {
       /// Entries of the primary's log, the first of them with this index.
       case copy([Entry], index: Int, epoch: Int)
       /// The whole log of a primary, for a backup that may lack some of it.
@@ -126,8 +126,8 @@ extension PrimaryBackup {
       case have(Int, epoch: Int, round: Int, paired: Bool)
       /// The primary answers only what the backup holds too, and asks whether it still follows.
       case check(epoch: Int, round: Int)
-      package static var kinds: [String] { ["copy", "log", "have", "check"] }
-      package var kind: Int {
+      static var kinds: [String] { ["copy", "log", "have", "check"] }
+      var kind: Int {
         switch self {
         case .copy: 0
         case .log: 1
@@ -143,20 +143,20 @@ extension PrimaryBackup {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case copy, retry }
-    package struct Disk: Sendable {
-      package var epoch = 0
-      package var role = Role.backup
+    enum Timer: String, CaseIterable, NamedKinds { case copy, retry }
+    struct Disk: Sendable {
+      var epoch = 0
+      var role = Role.backup
       /// On a primary: whether it needs the copy of the backup. On a backup: whether it has heard that.
-      package var isPaired = false
-      package var log: [Entry] = []
+      var isPaired = false
+      var log: [Entry] = []
     }
     /// A request that is answered when the backup holds so many entries, and has answered that round.
     fileprivate struct Pending: Sendable { let call: CallID, isRead: Bool, count: Int, round: Int }
 
     private let other: NodeID
     fileprivate(set) var settings: PrimaryBackup
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     fileprivate private(set) var pending: [Pending] = []
     /// What the backup has confirmed in this epoch.
     private var held = 0, heard = 0, isConfirmed = false
@@ -169,7 +169,7 @@ extension PrimaryBackup {
     }
     private var isPrimary: Bool { disk.role == .primary }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("role", .symbol(["primary", "backup"]), "what it takes itself for") {
         .text($0.disk.role.rawValue)
       },
@@ -184,14 +184,14 @@ extension PrimaryBackup {
         $0.isPrimary ? .int($0.disk.log.count - $0.held) : .none
       },
     ]
-    package var badge: Badge { isPrimary ? Badge("PRIM", tone: .strong) : Badge("BACK") }
+    var badge: Badge { isPrimary ? Badge("PRIM", tone: .strong) : Badge("BACK") }
 
     // MARK: Handlers
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if isPrimary, !disk.log.isEmpty || !disk.isPaired { sendLog(&io) }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .copy:
         isCollecting = false
@@ -208,7 +208,7 @@ extension PrimaryBackup {
         }
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       if case .promote = request, !isPrimary { return takeOver(call, &io) }
       guard isPrimary else {
         return io.reply(.list([.text("ask"), .node(other)]), to: call, .refused)
@@ -230,7 +230,7 @@ extension PrimaryBackup {
       answer(&io)
       wait(&io)
     }
-    package mutating func receive(
+    mutating func receive(
       _ message: Message, from sender: NodeID, _ io: inout Effects<Self>
     ) {
       if message.epoch < disk.epoch {

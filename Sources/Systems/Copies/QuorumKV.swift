@@ -18,14 +18,14 @@ import Engine
 /// Source: Gifford, Weighted Voting for Replicated Data, SOSP 1979, with one vote for each replica; DeCandia
 /// et al., Dynamo, SOSP 2007, 4.5, for the names N, R and W.
 /// Left out: read repair, the choice of another leader, and the order that a leader gives to the writes.
-package struct QuorumKV: System {
-  package enum Reads: String, CaseIterable, Sendable { case quorum, leader, any }
-  package var n = 3, w = 2, r = 2
-  package var reads = Reads.quorum
-  package var retry = Duration.milliseconds(500)
+struct QuorumKV: System {
+  enum Reads: String, CaseIterable, Sendable { case quorum, leader, any }
+  var n = 3, w = 2, r = 2
+  var reads = Reads.quorum
+  var retry = Duration.milliseconds(500)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "quorum-kv", version: 1, title: "N copies, R and W",
     summary: "A write waits for W of N replicas and a read for R; far holds one copy more.",
     sources: [
@@ -39,8 +39,8 @@ package struct QuorumKV: System {
       Client(name: "west", near: "n1"), Client(name: "mid", near: "n3"), Client(name: "east", near: "far"),
     ],
     examples: ["read price", "write price 90", "write price 900"])
-  package static let latency = Duration.milliseconds(20)
-  package static let parameters: [Parameter<QuorumKV>] = [
+  static let latency = Duration.milliseconds(20)
+  static let parameters: [Parameter<QuorumKV>] = [
     .count("n", \.n, 1...9, "N: how many nodes are replicas that count, from the first one on"),
     .count("w", \.w, 1...9, "W: how many replicas must have a write before it is ok"),
     .count("r", \.r, 1...9, "R: how many replicas a read waits for"),
@@ -49,7 +49,7 @@ package struct QuorumKV: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a node waits before it sends again what nobody has answered"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("a stamp belongs to one value") { servers in
       StampedDisk.agree(servers.map(\.disk))
     },
@@ -63,35 +63,35 @@ package struct QuorumKV: System {
       }
     },
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+  static let eventualInvariants = [
     Invariant<Server>("all nodes hold the same values") { servers in
       servers.allSatisfy { $0.disk.values == servers.first?.disk.values }
     },
     Invariant<Server>("no request waits") { servers in servers.allSatisfy(\.open.isEmpty) },
   ]
   /// A clock that is behind gives a later write the smaller stamp.
-  package static let survives = FaultKind.usual.filter { $0 != .clock }
-  package var unmetAssumption: String? {
+  static let survives = FaultKind.usual.filter { $0 != .clock }
+  var unmetAssumption: String? {
     r + w > n ? nil : "R + W is not above N, so a read can miss all replicas that have a write"
   }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<StampedDisk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<StampedDisk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     return Server(id: id, nodes: nodes, settings: self, disk: StampedDisk())
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.settings = self }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // Values are sent until all nodes have them, so the largest stamp on any disk will win.
     var winners: [StampedValue] = []
     for replica in replicas { for value in replica.disk?.values ?? [] { winners.merge(value) } }
     return .numbers(winners.compactMap(\.call))
   }
 
-  package struct Server: Node {
-    package typealias Request = KeyValueRequest
-    package typealias Message = ReplicaMessage
-    package enum Timer: String, CaseIterable, NamedKinds { case retry }
+  struct Server: Node {
+    typealias Request = KeyValueRequest
+    typealias Message = ReplicaMessage
+    enum Timer: String, CaseIterable, NamedKinds { case retry }
     /// A request that waits for other nodes.
     fileprivate struct Open: Sendable {
       let call: CallID, effect: Operation.Effect
@@ -103,7 +103,7 @@ package struct QuorumKV: System {
 
     let id: NodeID, nodes: [NodeID]
     fileprivate(set) var settings: QuorumKV
-    package private(set) var disk: StampedDisk
+    private(set) var disk: StampedDisk
     fileprivate private(set) var open: [Open] = []
     /// The values that each node may not have yet; of this one, none.
     private var owed: [[StampedValue]]
@@ -119,7 +119,7 @@ package struct QuorumKV: System {
     private var replicas: ArraySlice<NodeID> { nodes.prefix(settings.n) }
     private var leader: NodeID { nodes[0] }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("values", .list(.text), "the values that it holds") { node in
         .list(node.disk.values.map { .text($0.description) })
       },
@@ -128,21 +128,21 @@ package struct QuorumKV: System {
       },
       NodeField("open", .int, "the requests that it has not answered yet") { .int($0.open.count) },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       guard open.isEmpty else { return Badge("ASKS", tone: .waiting) }
       return Badge(!replicas.contains(id) ? "FAR" : settings.reads != .quorum && id == leader ? "LEAD" : "")
     }
     private func stamp(of held: StampedValue) -> Value {
       .list([.time(.microseconds(Int64(held.stamp.number))), .node(held.stamp.node)])
     }
-    package mutating func start(_ io: inout Effects<Self>) { sendAgain(&io) }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) { sendAgain(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       isWaiting = false
       proceed(&io)  // the settings may have changed
       sendAgain(&io)
     }
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .write(let key, let value):
         guard disk.takeRequest(call.number) else { return }
@@ -166,7 +166,7 @@ package struct QuorumKV: System {
       proceed(&io)
       wait(&io)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ask(let key, let number): io.send(.tell(disk.value(of: key), op: number), to: sender)
       case .tell(let value, let number): hear(value, for: number, from: sender)

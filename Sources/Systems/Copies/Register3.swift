@@ -16,14 +16,14 @@ import Engine
 /// Source: Attiya, Bar-Noy & Dolev, JACM 1995, for `majority`. There, one node writes. The first round of a
 /// write, which lets all of them write, is that of Lynch & Shvartsman, FTCS 1997.
 /// Left out: a client that asks a second replica to carry out the same write.
-package struct Register3: System {
-  package enum Mode: String, CaseIterable, Sendable { case majority, local }
-  package var mode = Mode.majority
-  package var writeBack = true
-  package var retry = Duration.milliseconds(500)
+struct Register3: System {
+  enum Mode: String, CaseIterable, Sendable { case majority, local }
+  var mode = Mode.majority
+  var writeBack = true
+  var retry = Duration.milliseconds(500)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "register-3", version: 1, title: "One value, three copies",
     summary: "n1, n2 and n3 hold the same value; a majority of them answers, or each one by itself.",
     sources: [
@@ -39,15 +39,15 @@ package struct Register3: System {
       Client(name: "west", near: "n1"), Client(name: "mid", near: "n2"), Client(name: "east", near: "n3"),
     ],
     examples: ["read phone", "write phone safe", "write phone stolen"], firstVoter: 0)
-  package static let latency = Duration.milliseconds(20)
-  package static let parameters: [Parameter<Register3>] = [
+  static let latency = Duration.milliseconds(20)
+  static let parameters: [Parameter<Register3>] = [
     .choice("mode", \.mode, "who answers: a majority of the replicas together, or each replica by itself"),
     .flag("write_back", \.writeBack, "whether a read stores its value at a majority before it is answered"),
     .time(
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a replica waits before it sends again what nobody has answered"),
   ]
-  package static let metrics = [
+  static let metrics = [
     Metric<Register3>(
       "unanswered", .int,
       "requests that a replica has not answered, though it runs and the client has stopped waiting"
@@ -56,7 +56,7 @@ package struct Register3: System {
       return .int(open.count { run.operation($0.call.number).status == .timeout })
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("a stamp belongs to one value") { servers in
       StampedDisk.agree(servers.map(\.disk))
     },
@@ -72,30 +72,30 @@ package struct Register3: System {
     },
   ]
   /// What clients may rely on with `mode majority`. With `mode local`, a partition breaks each of these.
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads, .linearizable]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads, .linearizable]
+  static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same values") { servers in
       servers.allSatisfy { $0.disk.values == servers.first?.disk.values }
     },
     Invariant<Server>("no request waits") { servers in servers.allSatisfy(\.open.isEmpty) },
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.settings = self }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // Values are sent until all replicas have them, so the largest stamp on any replica will win.
     var winners: [StampedValue] = []
     for replica in replicas { for version in replica.disk?.values ?? [] { winners.merge(version) } }
     return .numbers(winners.compactMap(\.call))
   }
 
-  package struct Server: Node {
-    package typealias Request = KeyValueRequest
-    package typealias Message = ReplicaMessage
-    package enum Timer: String, CaseIterable, NamedKinds { case retry }
-    package typealias Disk = StampedDisk
+  struct Server: Node {
+    typealias Request = KeyValueRequest
+    typealias Message = ReplicaMessage
+    enum Timer: String, CaseIterable, NamedKinds { case retry }
+    typealias Disk = StampedDisk
     /// A request that waits for a majority, in the first round or in the second.
     fileprivate struct Open: Sendable {
       let call: CallID, request: KeyValueRequest
@@ -108,7 +108,7 @@ package struct Register3: System {
 
     let id: NodeID, nodes: [NodeID]
     fileprivate(set) var settings: Register3
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     fileprivate private(set) var open: [Open] = []
     /// The versions that each node may not have yet; of this one, none.
     private var owed: [[StampedValue]]
@@ -123,7 +123,7 @@ package struct Register3: System {
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     fileprivate var majority: Int { nodes.count / 2 + 1 }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("values", .list(.text), "the values that it holds") { node in
         .list(node.disk.values.map { .text($0.description) })
       },
@@ -132,15 +132,15 @@ package struct Register3: System {
       },
       NodeField("open", .int, "the requests that it has not answered yet") { .int($0.open.count) },
     ]
-    package var badge: Badge { open.isEmpty ? Badge() : Badge("ASKS", tone: .waiting) }
-    package mutating func start(_ io: inout Effects<Self>) { sendAgain(&io) }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    var badge: Badge { open.isEmpty ? Badge() : Badge("ASKS", tone: .waiting) }
+    mutating func start(_ io: inout Effects<Self>) { sendAgain(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       isWaiting = false
       if settings.mode == .local { answerOpen(&io) }
       sendAgain(&io)
     }
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       if request.effect == .write, !disk.takeRequest(call.number) { return }
       if settings.mode == .local { return answerAlone(request, call, &io) }
       guard let key = request.key, !open.contains(where: { $0.call.number == call.number }) else { return }
@@ -149,7 +149,7 @@ package struct Register3: System {
       proceed(&io)
       wait(&io)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ask(let key, let number): io.send(.tell(disk.value(of: key), op: number), to: sender)
       case .tell(let version, let number):

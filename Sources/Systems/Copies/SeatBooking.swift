@@ -12,19 +12,19 @@ import Engine
 /// Source: Herlihy, Wait-Free Synchronization, ACM TOPLAS 13(1), 1991, for compare-and-set; Bailis et al.,
 /// Coordination Avoidance in Database Systems, PVLDB 8(3), 2014: a seat with one owner needs coordination.
 /// Left out: paying, and a list of sales that several machines keep by consensus.
-package struct SeatBooking: System {
-  package enum Mode: String, CaseIterable, Sendable {
+struct SeatBooking: System {
+  enum Mode: String, CaseIterable, Sendable {
     case checkThenWrite = "check_then_write"
     case compareAndSet = "compare_and_set"
     case perRegion = "per_region"
   }
-  package var mode = Mode.compareAndSet
-  package var think = Duration.milliseconds(20)
-  package var retry = Duration.milliseconds(300)
-  package var exchange = Duration.seconds(1)
+  var mode = Mode.compareAndSet
+  var think = Duration.milliseconds(20)
+  var retry = Duration.milliseconds(300)
+  var exchange = Duration.seconds(1)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "seat-booking", version: 1, title: "Two servers sell one seat",
     summary: "paris and boston sell the seats of one aeroplane; dublin keeps the list of what is sold.",
     sources: [
@@ -35,8 +35,8 @@ package struct SeatBooking: System {
     shape: .tree, nodes: ["dublin", "paris", "boston"],
     clients: [Client(name: "ana", near: "paris"), Client(name: "ben", near: "boston")],
     examples: ["book 12A", "book 12B", "book 12C", "cancel 12A"])
-  package static let latency = Duration.milliseconds(20)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.milliseconds(20)
+  static let parameters: [Parameter<Self>] = [
     .choice("mode", \.mode, "when a claim is granted, and by whose list"),
     .time(
       "think", \.think, .zero...(.seconds(10)),
@@ -48,38 +48,38 @@ package struct SeatBooking: System {
       "exchange", \.exchange, .milliseconds(10)...(.seconds(60)),
       "with mode per_region, how long a server waits before it sends its list to the others"),
   ]
-  package static let metrics = [
+  static let metrics = [
     Metric<Self>("oversold", .int, "the seats that belong to more than one passenger", god: true) { run in
       .int(oversold(run.replicas.compactMap(\.disk)).count)
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("no seat is sold to two passengers") { servers in
       oversold(servers.map(\.disk)).isEmpty
     }
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked]
+  static let eventualInvariants = [
     Invariant<Server>("every passenger was answered") { servers in servers.allSatisfy(\.open.isEmpty) }
   ]
-  package static let keepsOnlyLastWrite = false
-  package static let hasOrderedReads = false
+  static let keepsOnlyLastWrite = false
+  static let hasOrderedReads = false
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.settings = self }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     .numbers(replicas.flatMap { $0.disk?.sales.map(\.number) ?? [] })
   }
 
   /// A passenger's request for a seat. In a list of sales, it has been granted.
-  package struct Claim: Hashable, Sendable, CustomStringConvertible {
-    package let seat: String
+  struct Claim: Hashable, Sendable, CustomStringConvertible {
+    let seat: String
     /// The number of the passenger's operation. All attempts share it, so asking again is no second claim.
-    package let number: Int
-    package var description: String { seat }
+    let number: Int
+    var description: String { seat }
   }
   /// The seats that belong to more than one passenger by all these lists together.
   private static func oversold(_ lists: [Server.Disk]) -> [String] {
@@ -93,44 +93,44 @@ package struct SeatBooking: System {
     return oversold
   }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case book(seat: String)
     case cancel(seat: String)
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("book", ["KEY"], "books the seat, if it is free"),
         Usage("cancel", ["KEY"], "gives the seat back"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("book", 2): self = .book(seat: words[1].text)
       case ("cancel", 2): self = .cancel(seat: words[1].text)
       default: return nil
       }
     }
-    package var effect: Operation.Effect { if case .book = self { .write } else { .none } }
-    package var key: String? {
+    var effect: Operation.Effect { if case .book = self { .write } else { .none } }
+    var key: String? {
       switch self {
       case .book(let seat), .cancel(let seat): seat
       }
     }
-    package var input: Value? { nil }
+    var input: Value? { nil }
   }
 
-  package struct Server: Node {
-    package typealias Request = SeatBooking.Request
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = SeatBooking.Request
+    enum Message: NamedKinds {
       /// Asks whether the seat is free.
       case look(Claim)
       case claim(Claim), refund(Claim)
       case free(Claim), taken(Claim), granted(Claim)
       /// The whole list of the sender.
       case list(sales: [Claim], cancelled: [Int])
-      package static var kinds: [String] {
+      static var kinds: [String] {
         ["look", "claim", "refund", "free", "taken", "granted", "list"]
       }
-      package var kind: Int {
+      var kind: Int {
         switch self {
         case .look: 0
         case .claim: 1
@@ -142,14 +142,14 @@ package struct SeatBooking: System {
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       /// The passenger presses the button.
       case press(Claim)
       /// An answer is missing.
       case retry(Claim)
       case exchange
-      package static var kinds: [String] { ["press", "retry", "exchange"] }
-      package var kind: Int {
+      static var kinds: [String] { ["press", "retry", "exchange"] }
+      var kind: Int {
         switch self {
         case .press: 0
         case .retry: 1
@@ -157,13 +157,13 @@ package struct SeatBooking: System {
         }
       }
     }
-    package struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Readable {
       /// Every claim that was granted.
-      package fileprivate(set) var sales: [Claim] = []
+      fileprivate(set) var sales: [Claim] = []
       /// The numbers of the claims that were given back, and of the requests to do so.
-      package fileprivate(set) var cancelled: Set<Int> = []
-      package var sold: [Claim] { sales.filter { !cancelled.contains($0.number) } }
-      package var fields: [Field] { [Field(name: "sold", value: .list(sold.map { .text($0.seat) }))] }
+      fileprivate(set) var cancelled: Set<Int> = []
+      var sold: [Claim] { sales.filter { !cancelled.contains($0.number) } }
+      var fields: [Field] { [Field(name: "sold", value: .list(sold.map { .text($0.seat) }))] }
 
       fileprivate mutating func merge(_ other: Disk) {
         sales += other.sales.filter { !sales.contains($0) }
@@ -180,7 +180,7 @@ package struct SeatBooking: System {
 
     let id: NodeID, nodes: [NodeID]
     fileprivate(set) var settings: SeatBooking
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     fileprivate private(set) var open: [Open] = []
     private var saw: String?
 
@@ -190,7 +190,7 @@ package struct SeatBooking: System {
     /// The node whose list decides.
     private var keeper: NodeID { settings.mode == .perRegion ? id : nodes[0] }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField(
         "sold", .list(.text), "the seats that are sold by its list, once for each passenger"
       ) { node in .list(node.disk.sold.map { .text($0.seat) }) },
@@ -199,17 +199,17 @@ package struct SeatBooking: System {
       },
       NodeField("open", .int, "the passengers that it has not answered yet") { .int($0.open.count) },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isOversold = !SeatBooking.oversold([disk]).isEmpty
       return Badge(tone: isOversold ? .bad : open.isEmpty ? .plain : .waiting)
     }
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if settings.mode == .perRegion, !disk.sales.isEmpty { io.setTimer(.exchange, after: settings.exchange) }
     }
 
     // MARK: For a passenger
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       let (seat, step): (String, Step) =
         switch request {
         case .book(let seat): (seat, .look)
@@ -220,7 +220,7 @@ package struct SeatBooking: System {
       open.append(Open(call: call, claim: claim, step: step))
       ask(claim, &io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .press(let claim), .retry(let claim): ask(claim, &io)
       case .exchange:
@@ -266,7 +266,7 @@ package struct SeatBooking: System {
 
     // MARK: With the list
 
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .look, .claim, .refund: io.send(answer(message, &io), to: sender)
       case .free, .taken, .granted: hear(message, &io)

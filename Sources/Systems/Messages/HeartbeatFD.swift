@@ -10,20 +10,20 @@ import Engine
 /// timeout grows with each mistake; a fixed one is accurate only above the longest gap. `phi`: Hayashibara et
 /// al., SRDS 2004.
 /// Left out: gossip about membership, and the opinion of a second monitor.
-package struct HeartbeatFD: System {
-  package enum Detector: String, CaseIterable, Sendable { case fixed, phi }
-  package var detector = Detector.fixed
-  package var timeout = Duration.seconds(1)
-  package var threshold = 8
-  package var window = 1_000
-  package var leastDeviation = Duration.milliseconds(20)
-  package var heartbeat = Duration.milliseconds(200)
-  package var late = 0
-  package var lateBy = Duration.milliseconds(800)
-  package var takeBack = true
+struct HeartbeatFD: System {
+  enum Detector: String, CaseIterable, Sendable { case fixed, phi }
+  var detector = Detector.fixed
+  var timeout = Duration.seconds(1)
+  var threshold = 8
+  var window = 1_000
+  var leastDeviation = Duration.milliseconds(20)
+  var heartbeat = Duration.milliseconds(200)
+  var late = 0
+  var lateBy = Duration.milliseconds(800)
+  var takeBack = true
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "heartbeat-fd", version: 1, title: "A monitor and its heartbeats",
     summary: "n1, n2 and n3 send heartbeats; m suspects whoever it has not heard for too long.",
     sources: [
@@ -32,7 +32,7 @@ package struct HeartbeatFD: System {
     ],
     leftOut: "gossip about who is a member, and a second monitor's opinion",
     shape: .tree, nodes: ["m", "n1", "n2", "n3"])
-  package static let parameters: [Parameter<HeartbeatFD>] = [
+  static let parameters: [Parameter<HeartbeatFD>] = [
     .time(
       "timeout", \.timeout, .milliseconds(10)...(.seconds(600)),
       "of fixed: after how long without a heartbeat a node is suspected; from its next heartbeat on"),
@@ -52,19 +52,19 @@ package struct HeartbeatFD: System {
     ),
     .flag("take_back", \.takeBack, "whether a heartbeat ends the suspicion of its sender"),
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Peer>("the monitor suspects nobody who is up") { peers in
       peers.allSatisfy { monitor in
         monitor.watches.allSatisfy { watch in !watch.isSuspected || !peers.contains { $0.id == watch.node } }
       }
     }
   ]
-  package static let metrics = [
+  static let metrics = [
     Metric<HeartbeatFD>("false_suspicions", .int, "suspicions that began while the node was up", god: true) {
       .int(verdicts(of: $0).count { $0.downSince == nil })
     }
   ]
-  package static let tables = [
+  static let tables = [
     Table<HeartbeatFD>(
       "suspicions", "every suspicion of the monitor, by its own clock",
       [
@@ -88,7 +88,7 @@ package struct HeartbeatFD: System {
       }
     }
   ]
-  package static let series = [
+  static let series = [
     Series<HeartbeatFD>(
       "longest_gap", "the longest silence that a heartbeat ended in that second", unit: .milliseconds,
       chart: "Longest gap"
@@ -105,14 +105,14 @@ package struct HeartbeatFD: System {
       return counts
     },
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Peer.Disk>) -> Peer {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Peer.Disk>) -> Peer {
     let disk = if case .restart(let kept) = power { kept } else { Peer.Disk() }
     let watched = id == nodes.first ? Array(nodes.dropFirst()) : []
     return Peer(
       id: id, monitor: id == nodes.first ? nil : nodes.first, watched: watched, isLast: id == nodes.last,
       settings: self, disk: disk)
   }
-  package func adjust(_ node: inout Peer) { node.settings = self }
+  func adjust(_ node: inout Peer) { node.settings = self }
 
   /// A suspicion, and the time since which its node was down when it began; nil if the node was up.
   struct Verdict { let suspicion: Suspicion, downSince: Instant? }
@@ -140,9 +140,9 @@ package struct HeartbeatFD: System {
 }
 
 /// A suspicion as the monitor records it, with times of its own clock.
-package struct Suspicion: Sendable {
-  package let node: NodeID, heard: Instant, began: Instant
-  package var ended: Instant?
+struct Suspicion: Sendable {
+  let node: NodeID, heard: Instant, began: Instant
+  var ended: Instant?
 
   fileprivate var row: [Value] {
     [.node(node), .text("from"), .time(began - .zero)]
@@ -165,27 +165,27 @@ extension Simulation<HeartbeatFD> {
 }
 
 extension HeartbeatFD {
-  package struct Peer: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Peer: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       case heartbeat(Int)
-      package static var kinds: [String] { ["heartbeat"] }
-      package var kind: Int { 0 }
+      static var kinds: [String] { ["heartbeat"] }
+      var kind: Int { 0 }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case beat
       case suspect(NodeID)
-      package static var kinds: [String] { ["beat", "suspect"] }
-      package var kind: Int { if case .beat = self { 0 } else { 1 } }
+      static var kinds: [String] { ["beat", "suspect"] }
+      var kind: Int { if case .beat = self { 0 } else { 1 } }
     }
     /// The records of the monitor.
-    package struct Disk: Sendable, Readable {
-      package var suspicions: [Suspicion] = []
+    struct Disk: Sendable, Readable {
+      var suspicions: [Suspicion] = []
       /// The longest gap that ended in each second, in milliseconds.
-      package var longest: [Int] = []
+      var longest: [Int] = []
 
       /// The newest entries of both lists.
-      package var fields: [Field] {
+      var fields: [Field] {
         let gaps = longest.suffix(8).map { Value.time(.milliseconds($0)) }
         return [
           Field(name: "suspicions", value: .table(suspicions.suffix(8).map(\.row))),
@@ -207,7 +207,7 @@ extension HeartbeatFD {
     let monitor: NodeID?
     private let watched: [NodeID], isLast: Bool
     fileprivate(set) var settings: HeartbeatFD
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     fileprivate private(set) var watches: [Watch] = []
     private var sent = 0, isBusy = false
     /// The monitor's clock at its last event.
@@ -220,7 +220,7 @@ extension HeartbeatFD {
       (self.settings, self.disk) = (settings, disk)
     }
 
-    package static let fields: [NodeField<Peer>] = [
+    static let fields: [NodeField<Peer>] = [
       NodeField("role", .symbol(["monitor", "watched"]), "whether it watches the others") {
         .text($0.monitor == nil ? "monitor" : "watched")
       },
@@ -239,7 +239,7 @@ extension HeartbeatFD {
           + "the monitor's last event"
       ) { $0.monitor == nil ? .table($0.watches.map($0.row)) : .none },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let suspects = watches.contains(where: \.isSuspected)
       let text = monitor == nil ? (suspects ? "SUSP" : "MON") : isBusy ? "BUSY" : "NODE"
       return Badge(text, tone: isBusy || suspects ? .waiting : monitor == nil ? .strong : .plain)
@@ -256,7 +256,7 @@ extension HeartbeatFD {
 
     // MARK: Watched nodes
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if monitor != nil { return beat(&io) }
       // A crash ends all suspicions, because the monitor forgets them.
       for index in disk.suspicions.indices where disk.suspicions[index].ended == nil {
@@ -270,7 +270,7 @@ extension HeartbeatFD {
         expect(watches.count - 1, &io)
       }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .suspect(let node): suspect(node, &io)
       case .beat:
@@ -292,7 +292,7 @@ extension HeartbeatFD {
 
     // MARK: The monitor
 
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       guard case .heartbeat(let count) = message,
         let index = watches.firstIndex(where: { $0.node == sender })
       else { return }

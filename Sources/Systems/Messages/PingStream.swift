@@ -8,16 +8,16 @@ import Engine
 /// `Parts/Stream.swift`. No transport can know what the ends have done with the data: Saltzer, Reed & Clark,
 /// TOCS 1984.
 /// Left out: windows, congestion control and the closing of a connection.
-package struct PingStream: System {
-  package enum Transport: String, CaseIterable, Sendable { case datagram, tcp }
-  package var transport = Transport.datagram
-  package var count = 5
-  package var interval = Duration.milliseconds(100)
-  package var repeatAfter = Duration.milliseconds(200)
-  package var giveUpAfter = Duration.seconds(1)
+struct PingStream: System {
+  enum Transport: String, CaseIterable, Sendable { case datagram, tcp }
+  var transport = Transport.datagram
+  var count = 5
+  var interval = Duration.milliseconds(100)
+  var repeatAfter = Duration.milliseconds(200)
+  var giveUpAfter = Duration.seconds(1)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "ping-stream", version: 1, title: "A stream of datagrams",
     summary: "n1 sends the numbers 1 to 5 to n2, which appends what arrives.",
     sources: [
@@ -27,8 +27,8 @@ package struct PingStream: System {
     ],
     leftOut: "of TCP: windows, congestion control and the closing of a connection; no message is damaged",
     shape: .row, nodes: ["n1", "n2"], strip: "received")
-  package static let latency = Duration.milliseconds(40)
-  package static let parameters: [Parameter<PingStream>] = [
+  static let latency = Duration.milliseconds(40)
+  static let parameters: [Parameter<PingStream>] = [
     .choice("transport", \.transport, "datagrams as they are, or a stream like TCP's over them"),
     .count("count", \.count, 1...50, "how many numbers n1 sends"),
     .time(
@@ -40,7 +40,7 @@ package struct PingStream: System {
       "give_up_after", \.giveUpAfter, .milliseconds(1)...(.seconds(600)),
       "of tcp: after how long without an acknowledgement n1 gives a connection up and opens another"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Peer>("inside one connection n2 reads what n1 writes, in order and once") { peers in
       guard let source = peers.first?.source, let sink = peers.last?.sink,
         sink.connection == source.connection, source.state == .open
@@ -48,16 +48,16 @@ package struct PingStream: System {
       return source.inConnection.starts(with: sink.inConnection)
     }
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
     Peer(receiver: id == nodes.first ? nodes.dropFirst().first : nil, stream: self)
   }
-  package func adjust(_ node: inout Peer) { node.stream = self }
+  func adjust(_ node: inout Peer) { node.stream = self }
   fileprivate var patience: (again: Duration, giveUp: Duration) { (repeatAfter, giveUpAfter) }
 
-  package struct Peer: Node {
-    package typealias Request = Never
-    package typealias Message = StreamMessage
-    package enum Timer: String, CaseIterable, NamedKinds {
+  struct Peer: Node {
+    typealias Request = Never
+    typealias Message = StreamMessage
+    enum Timer: String, CaseIterable, NamedKinds {
       case next, again
       case giveUp = "give_up"
     }
@@ -77,7 +77,7 @@ package struct PingStream: System {
       self.stream = stream
       if receiver == nil { sink = StreamSink() } else { source = StreamSource(patience: stream.patience) }
     }
-    package static let fields: [NodeField<Peer>] = [
+    static let fields: [NodeField<Peer>] = [
       NodeField("sent", .list(.int), "the numbers that this node has sent, in order") {
         .list($0.sent.map(Value.int))
       },
@@ -85,22 +85,22 @@ package struct PingStream: System {
         .list($0.received.map(Value.int))
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isOpening = source?.state == .opening
       return Badge(
         receiver == nil ? "RECV" : isOpening ? "OPENS" : "SEND", tone: isOpening ? .waiting : .plain)
     }
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if receiver != nil { io.setTimer(.next, after: stream.interval) }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .next: sendNext(&io)
       case .again: carryOut(source?.wake(.again, &io.random), &io)
       case .giveUp: carryOut(source?.wake(.giveUp, &io.random), &io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       if case .number(let number) = message { return read(number, &io) }
       carryOut(source?.take(message, &io.random), &io)
       guard let (answer, numbers) = sink?.take(message) else { return }

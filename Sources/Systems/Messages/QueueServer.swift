@@ -14,24 +14,24 @@ import Engine
 /// Beyer et al., "Site Reliability Engineering", 2016, chapter 21. The queue alone is M/M/1 or, with
 /// `work fixed`, M/D/1.
 /// Left out: more than one server, and the cost of refusing a request.
-package struct QueueServer: System {
-  package enum Work: String, CaseIterable, Sendable { case exponential, fixed }
-  package enum Backoff: String, CaseIterable, Sendable { case none, exponential }
-  package enum Order: String, CaseIterable, Sendable { case fifo, lifo }
-  package var rate = 80
-  package var population = 0
-  package var capacity = 100
-  package var work = Work.exponential
-  package var timeout = Duration.seconds(1)
-  package var maxRetries = 3
-  package var backoff = Backoff.none
-  package var budget = false
-  package var queueCap = 80
-  package var order = Order.fifo
-  package var dropLate = false
+struct QueueServer: System {
+  enum Work: String, CaseIterable, Sendable { case exponential, fixed }
+  enum Backoff: String, CaseIterable, Sendable { case none, exponential }
+  enum Order: String, CaseIterable, Sendable { case fifo, lifo }
+  var rate = 80
+  var population = 0
+  var capacity = 100
+  var work = Work.exponential
+  var timeout = Duration.seconds(1)
+  var maxRetries = 3
+  var backoff = Backoff.none
+  var budget = false
+  var queueCap = 80
+  var order = Order.fifo
+  var dropLate = false
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "queue-server", version: 1, title: "A server and its impatient callers",
     summary: "Callers wait one second for an answer and try again; the server works on all of it.",
     sources: [
@@ -40,8 +40,8 @@ package struct QueueServer: System {
     ],
     leftOut: "more than one server, and the work of turning a caller away",
     shape: .row, nodes: ["clients", "server"])
-  package static let latency = Duration.milliseconds(1)
-  package static let parameters: [Parameter<QueueServer>] = [
+  static let latency = Duration.milliseconds(1)
+  static let parameters: [Parameter<QueueServer>] = [
     .count("max_retries", \.maxRetries, 0...10, "how often a caller tries again"),
     .choice("backoff", \.backoff, "the pause before a retry: none, or at random up to 1s, 2s, 4s ..."),
     .flag("budget", \.budget, "whether ten callers have one retry between them"),
@@ -58,7 +58,7 @@ package struct QueueServer: System {
     .count("capacity", \.capacity, 1...1_000, "how many requests the server does in a second"),
     .choice("work", \.work, "whether their times are exponential, or all the same"),
   ]
-  package static let metrics: [Metric<QueueServer>] = [
+  static let metrics: [Metric<QueueServer>] = [
     Metric("goodput", .int, "answers in the last second that came in time") { run in
       guard let clients = run.clients else { return .int(0) }
       let clock = run.now + run.clockError(of: NodeID(0))
@@ -75,7 +75,7 @@ package struct QueueServer: System {
       .int($0.measuredServer?.refused ?? 0)
     },
   ]
-  package static let series: [Series<QueueServer>] = [
+  static let series: [Series<QueueServer>] = [
     Series("offered", "requests that were sent, retries included", unit: .perSecond, chart: "Offered") {
       $0.measuredClients?.offered.series(until: $0.now) ?? []
     },
@@ -89,7 +89,7 @@ package struct QueueServer: System {
       "queue", "requests that wait at the server, also while it stands still", unit: .count, chart: "Queue"
     ) { $0.queueLengths },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Participant>("every caller is answered, has given up, or is still trying") { parties in
       parties.allSatisfy { party in party.clients.map { $0.callers == $0.accountedFor } ?? true }
     },
@@ -97,19 +97,19 @@ package struct QueueServer: System {
       parties.allSatisfy { party in party.server.map { $0.isBusy || $0.queue.isEmpty } ?? true }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Participant>("most callers are answered in time again") { parties in
       parties.allSatisfy { party in party.clients.map(\.isWellServed) ?? true }
     }
   ]
-  package var unmetAssumption: String? {
+  var unmetAssumption: String? {
     if population == 0, rate > capacity { return "more callers come than the server can serve" }
     let isProtected = budget || dropLate || order == .lifo
     guard !isProtected, Duration.seconds(queueCap) >= timeout * capacity else { return nil }
     return "a full queue of \(queueCap) takes longer than a caller waits"
   }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Participant.Disk>) -> Participant {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Participant.Disk>) -> Participant {
     var disk = Participant.Disk()
     if case .restart(let kept) = power { disk = kept }
     // The first node has the callers, and the second is the server. Further nodes do nothing.
@@ -119,20 +119,20 @@ package struct QueueServer: System {
     default: return Participant(disk: disk)
     }
   }
-  package func adjust(_ node: inout Participant) {
+  func adjust(_ node: inout Participant) {
     node.adjust(self)
   }
 
-  package struct Participant: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Participant: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       /// `number` counts the tries of all callers, and `patience` is the time that this caller waits.
       case request(Int, patience: Duration)
       case answer(Int)
       /// The queue is full.
       case refusal(Int)
-      package static var kinds: [String] { ["request", "answer", "refusal"] }
-      package var kind: Int {
+      static var kinds: [String] { ["request", "answer", "refusal"] }
+      var kind: Int {
         switch self {
         case .request: 0
         case .answer: 1
@@ -140,10 +140,10 @@ package struct QueueServer: System {
         }
       }
     }
-    package enum Timer: NamedKinds {
+    enum Timer: NamedKinds {
       case arrive, timeout, retry, done
-      package static var kinds: [String] { ["arrive", "timeout", "retry", "done"] }
-      package var kind: Int {
+      static var kinds: [String] { ["arrive", "timeout", "retry", "done"] }
+      var kind: Int {
         switch self {
         case .arrive: 0
         case .timeout: 1
@@ -152,12 +152,12 @@ package struct QueueServer: System {
         }
       }
     }
-    package struct Disk: Sendable {
+    struct Disk: Sendable {
       /// The number of tries so far. It is on disk, so that a late answer never matches a newer try.
-      package var tries = 0
+      var tries = 0
     }
 
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     private(set) var clients: Callers?
     private(set) var server: Server?
 
@@ -168,7 +168,7 @@ package struct QueueServer: System {
       clients?.settings = settings
       server?.settings = settings
     }
-    package static let fields: [NodeField<Participant>] = [
+    static let fields: [NodeField<Participant>] = [
       NodeField("answers", .int, "in the last second: at clients those in time, at the server all it sent") {
         ($0.clients?.answers ?? $0.server?.answers).map(Value.int) ?? .none
       },
@@ -185,22 +185,22 @@ package struct QueueServer: System {
         node.server.map { .time(.microseconds($0.lastWait)) } ?? .none
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       Badge(clients != nil ? "CALL" : server?.badge ?? "", tone: server?.tone ?? .plain)
     }
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       clients?.start(&disk, &io)
       server?.start(io)
     }
-    package mutating func keepMeasures(of last: Participant) {
+    mutating func keepMeasures(of last: Participant) {
       if let last = last.clients { clients?.keepMeasures(of: last) }
       if let last = last.server { server?.keepMeasures(of: last) }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       clients?.wake(timer, &disk, &io)
       server?.wake(&io)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       clients?.receive(message, &disk, &io)
       server?.receive(message, from: sender, &io)
     }

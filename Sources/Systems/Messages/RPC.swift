@@ -12,15 +12,15 @@ import Engine
 /// share an identifier that the callee remembers; Helland, Idempotence Is Not a Medical Condition, ACM Queue
 /// 10(4), 2012.
 /// Left out: a credit limit. The balance may fall below zero.
-package struct RPC: System {
-  package enum Dedupe: String, CaseIterable, Sendable { case off, atomic, separate }
-  package var dedupe = Dedupe.atomic
-  package var keepKeys = Duration.seconds(86_400)
-  package var service = Duration.milliseconds(10)
-  package var opening = 500
+struct RPC: System {
+  enum Dedupe: String, CaseIterable, Sendable { case off, atomic, separate }
+  var dedupe = Dedupe.atomic
+  var keepKeys = Duration.seconds(86_400)
+  var service = Duration.milliseconds(10)
+  var opening = 500
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "rpc", version: 1, title: "A call that moves money",
     summary: "A caller asks s to pay for an order, and asks again when it hears nothing.",
     sources: [
@@ -30,9 +30,9 @@ package struct RPC: System {
     leftOut: "a limit: the balance may fall below zero", shape: .row, nodes: ["s"],
     clients: [Client(name: "c", near: "s", timeout: .seconds(1), tries: 3)],
     examples: ["pay o1 100", "check o1"])
-  package static let latency = Duration.milliseconds(50)
-  package static let keepsOnlyLastWrite = false
-  package static let parameters: [Parameter<RPC>] = [
+  static let latency = Duration.milliseconds(50)
+  static let keepsOnlyLastWrite = false
+  static let parameters: [Parameter<RPC>] = [
     .choice(
       "dedupe", \.dedupe,
       "when the server writes down a key that it has served: never, with the ledger entry, or after it"),
@@ -43,7 +43,7 @@ package struct RPC: System {
       "service", \.service, .milliseconds(1)...(.seconds(60)), "how long the server takes for each event"),
     .count("opening", \.opening, 0...1_000_000, "the balance when the server is switched on"),
   ]
-  package static let metrics: [Metric<RPC>] = [
+  static let metrics: [Metric<RPC>] = [
     Metric("balance", .int, "what is left at the first server") { run in
       .int(run.replicas.first?.disk?.balance ?? run.system.opening)
     },
@@ -56,7 +56,7 @@ package struct RPC: System {
       .text(notebook(of: run))
     },
   ]
-  package static let tables: [Table<RPC>] = [
+  static let tables: [Table<RPC>] = [
     Table(
       "ledger", "every entry of the servers' ledgers, oldest first",
       [
@@ -70,41 +70,41 @@ package struct RPC: System {
       }
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("no call is paid twice") { servers in
       let keys = servers.flatMap { $0.disk.ledger.map(\.key) }
       return Set(keys).count == keys.count
     }
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+  static let eventualInvariants = [
     Invariant<Server>("every payment was answered") { servers in servers.allSatisfy(\.open.isEmpty) }
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     switch power {
     case .restart(let disk): Server(bank: self, disk: disk)
     case .first, .wiped: Server(bank: self, disk: Server.Disk(balance: opening))
     }
   }
-  package func adjust(_ node: inout Server) { node.bank = self }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.bank = self }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     .numbers(replicas.flatMap { $0.disk?.ledger.map(\.key) ?? [] })
   }
   /// A check returns the list of all amounts that were paid for the order, so this list is empty.
-  package static func initial(of key: String) -> Value { .list([]) }
+  static func initial(of key: String) -> Value { .list([]) }
   fileprivate static func name(ofKey number: Int) -> String { "k\(number + 1)" }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case pay(order: String, amount: Int)
     case check(order: String)
 
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("pay", ["ORDER", "AMOUNT"], "pays the amount for the order; answers with the balance"),
         Usage("check", ["ORDER"], "answers with the amounts that were paid for the order"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("pay", 3):
         guard let amount = Int(words[2].text), (1...1_000_000).contains(amount) else { return nil }
@@ -113,43 +113,43 @@ package struct RPC: System {
       default: return nil
       }
     }
-    package var effect: Operation.Effect { if case .check = self { .read } else { .write } }
-    package var key: String? {
+    var effect: Operation.Effect { if case .check = self { .read } else { .write } }
+    var key: String? {
       switch self {
       case .pay(let order, _), .check(let order): order
       }
     }
-    package var input: Value? { if case .pay(_, let amount) = self { .int(amount) } else { nil } }
+    var input: Value? { if case .pay(_, let amount) = self { .int(amount) } else { nil } }
   }
 
-  package struct Server: Node {
-    package typealias Request = RPC.Request
+  struct Server: Node {
+    typealias Request = RPC.Request
     /// Servers do not send messages to each other.
-    package enum Message: NamedKinds {
-      package static var kinds: [String] { [] }
-      package var kind: Int { switch self {} }
+    enum Message: NamedKinds {
+      static var kinds: [String] { [] }
+      var kind: Int { switch self {} }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case answer(CallID)
-      package static var kinds: [String] { ["answer"] }
-      package var kind: Int { 0 }
+      static var kinds: [String] { ["answer"] }
+      var kind: Int { 0 }
     }
-    package struct Entry: Hashable, Sendable {
-      package let order: String, amount: Int, at: Instant
+    struct Entry: Equatable, Sendable {
+      let order: String, amount: Int, at: Instant
       /// The number of the client's call, which all tries share.
-      package let key: Int
+      let key: Int
     }
     /// A key that was served, with the balance that was the answer.
-    package struct Known: Hashable, Sendable {
-      package let key: Int, at: Instant, balance: Int
+    struct Known: Equatable, Sendable {
+      let key: Int, at: Instant, balance: Int
     }
-    package struct Disk: Sendable, Readable {
-      package var balance: Int
-      package var ledger: [Entry] = []
-      package var keys: [Known] = []
+    struct Disk: Sendable, Readable {
+      var balance: Int
+      var ledger: [Entry] = []
+      var keys: [Known] = []
 
       /// The balance, and the newest entries of the ledger and of the table of keys.
-      package var fields: [Field] {
+      var fields: [Field] {
         let paid = ledger.suffix(8).map { entry -> [Value] in
           [
             .text("\(entry.order)=\(entry.amount)"), .text(RPC.name(ofKey: entry.key)),
@@ -167,13 +167,13 @@ package struct RPC: System {
     }
 
     fileprivate(set) var bank: RPC
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     /// The payments that are applied and not answered yet. They are in memory, so a crash loses them.
     fileprivate private(set) var open: [(call: CallID, known: Known)] = []
 
     init(bank: RPC, disk: Disk) { (self.bank, self.disk) = (bank, disk) }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("balance", .int, "what is left of the opening balance") { .int($0.disk.balance) },
       NodeField("ledger", .list(.text), "what was paid, oldest first, as order=amount") { node in
         .list(node.disk.ledger.map { .text("\($0.order)=\($0.amount)") })
@@ -183,19 +183,19 @@ package struct RPC: System {
       },
       NodeField("open", .int, "how many payments are applied and not answered yet") { .int($0.open.count) },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isDoubled = Set(disk.ledger.map(\.key)).count < disk.ledger.count
       if isDoubled { return Badge("DUPE", tone: .bad) }
       return open.isEmpty ? Badge("BANK") : Badge("BUSY", tone: .waiting)
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .check(let order):
         io.reply(.list(disk.ledger.filter { $0.order == order }.map { .int($0.amount) }), to: call)
       case .pay(let order, let amount): pay(order, amount, call, &io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {}
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {}
 
     private mutating func pay(_ order: String, _ amount: Int, _ call: CallID, _ io: inout Effects<Self>) {
       let name = RPC.name(ofKey: call.number)
@@ -212,7 +212,7 @@ package struct RPC: System {
       open.append((call, known))
       io.setTimer(.answer(call), after: .zero)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       guard case .answer(let call) = timer, let index = open.firstIndex(where: { $0.call == call }) else {
         return
       }
@@ -232,7 +232,7 @@ package struct RPC: System {
 
 extension RPC {
   /// The reason why a caller got no answer in time.
-  package enum TimeoutCause: String, CaseIterable, Sendable {
+  enum TimeoutCause: String, CaseIterable, Sendable {
     case requestLost = "request_lost"
     case replyLost = "reply_lost"
     case crashed, slow

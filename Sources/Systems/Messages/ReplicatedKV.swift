@@ -10,20 +10,20 @@ import Engine
 /// Source: primary copy replication, Alsberg & Day, ICSE 1976; the log as in
 /// Schneider, Computing Surveys 1990.
 /// Left out: a change of leader. While n1 is down, nobody takes writes.
-package struct ReplicatedKV: System {
-  package enum Acknowledgement: String, CaseIterable, Sendable {
+struct ReplicatedKV: System {
+  enum Acknowledgement: String, CaseIterable, Sendable {
     case majority
     case atOnce = "at_once"
   }
-  package enum Reading: String, CaseIterable, Sendable { case own, leader }
-  package var ack = Acknowledgement.majority
-  package var reads = Reading.own
-  package var persist = true
-  package var checksum = true
-  package var retry = Duration.milliseconds(200)
+  enum Reading: String, CaseIterable, Sendable { case own, leader }
+  var ack = Acknowledgement.majority
+  var reads = Reading.own
+  var persist = true
+  var checksum = true
+  var retry = Duration.milliseconds(200)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "replicated-kv", version: 3, title: "One store on three machines",
     summary: "n1 leads and copies every write to n2 and n3; any replica answers reads.",
     sources: ["Alsberg & Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976"],
@@ -31,8 +31,8 @@ package struct ReplicatedKV: System {
     shape: .ring, nodes: ["n1", "n2", "n3"],
     clients: [Client(name: "c", near: "n2", timeout: .milliseconds(500), tries: 2)],
     examples: ["read greeting", "write greeting bye"], firstVoter: 0)
-  package static let latency = Duration.milliseconds(20)
-  package static let parameters: [Parameter<ReplicatedKV>] = [
+  static let latency = Duration.milliseconds(20)
+  static let parameters: [Parameter<ReplicatedKV>] = [
     .choice("ack", \.ack, "when the leader says ok: a majority holds the write, or at once"),
     .choice(
       "reads", \.reads, "which copy answers a read: that of the replica that is asked, or the leader's"),
@@ -42,7 +42,7 @@ package struct ReplicatedKV: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)), "how long the leader waits before it copies again"
     ),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("every replica's log is a beginning of the leader's, or the other way round") {
       servers in
       guard let leader = servers.first(where: \.isLeader) else { return true }
@@ -57,16 +57,16 @@ package struct ReplicatedKV: System {
       return servers.count { $0.disk.log.count >= leader.acknowledged } + unseen >= leader.majority
     },
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked]
-  package static let survives = FaultKind.allCases.filter { FaultKind.usual.contains($0) || $0 == .corrupt }
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked]
+  static let survives = FaultKind.allCases.filter { FaultKind.usual.contains($0) || $0 == .corrupt }
+  static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same log") { servers in
       servers.allSatisfy { $0.disk.log == servers.first?.disk.log }
     }
   ]
   /// Settling takes long because a replica that is behind gets only one write in each round trip.
-  package static let settling = Duration.seconds(15)
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  static let settling = Duration.seconds(15)
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk(log: [])
     var lost: Entry?
     switch power {
@@ -83,8 +83,8 @@ package struct ReplicatedKV: System {
     server.cutOff = lost
     return server
   }
-  package func adjust(_ node: inout Server) { node.store = self }
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func adjust(_ node: inout Server) { node.store = self }
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // The leader's log decides which writes will be served, even while the leader is down.
     var rest = (replicas.first?.disk?.log ?? [])[...]
     var latest: [String: Value] = [:]
@@ -98,10 +98,10 @@ package struct ReplicatedKV: System {
     }
   }
   private static let first = Entry(key: "greeting", value: "hello")
-  package static func initial(of key: String) -> Value { key == first.key ? .text(first.value) : .none }
-  package var detectsCorruption: Bool { checksum }
+  static func initial(of key: String) -> Value { key == first.key ? .text(first.value) : .none }
+  var detectsCorruption: Bool { checksum }
   /// A damaged message has one flipped bit.
-  package static let damage: Damage<Server>? = { content, random in
+  static let damage: Damage<Server>? = { content, random in
     switch content {
     case .message(.forward(.write(let key, let value), let call)):
       .message(.forward(.write(key: key, value: bitFlipped(value, &random)), call))
@@ -118,15 +118,15 @@ package struct ReplicatedKV: System {
     }
   }
   /// A torn write keeps only the first half of the last entry's value.
-  package static let tornWrite: TornWrite<Server>? = { disk, before in
+  static let tornWrite: TornWrite<Server>? = { disk, before in
     guard let before, let last = disk.log.last, disk.log != before.log else { return disk }
     let half = Entry(key: last.key, value: String(last.value.prefix(last.value.count / 2)))
     return Server.Disk(log: disk.log.dropLast() + [half], isTorn: true)
   }
 
-  package struct Server: Node {
-    package typealias Request = KeyValueRequest
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = KeyValueRequest
+    enum Message: NamedKinds {
       /// A client's request that is forwarded to the leader.
       case forward(KeyValueRequest, CallID)
       case copy(index: Int, entry: Entry)
@@ -135,8 +135,8 @@ package struct ReplicatedKV: System {
       /// The number of entries that this replica holds. It is sent after a start, or when a copy leaves a
       /// gap, because the leader may assume another number.
       case have(count: Int)
-      package static var kinds: [String] { ["forward", "copy", "copied", "have"] }
-      package var kind: Int {
+      static var kinds: [String] { ["forward", "copy", "copied", "have"] }
+      var kind: Int {
         switch self {
         case .forward: 0
         case .copy: 1
@@ -145,11 +145,11 @@ package struct ReplicatedKV: System {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case retry }
-    package struct Disk: Sendable {
-      package var log: [Entry]
+    enum Timer: String, CaseIterable, NamedKinds { case retry }
+    struct Disk: Sendable {
+      var log: [Entry]
       /// Whether a crash left the last entry half written, so that its checksum is wrong.
-      package var isTorn = false
+      var isTorn = false
 
       /// The last entry of each key, in the order of their first ones.
       fileprivate var values: [Value] {
@@ -167,7 +167,7 @@ package struct ReplicatedKV: System {
 
     let id: NodeID, nodes: [NodeID]
     fileprivate(set) var store: ReplicatedKV
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     /// On the leader: the number of entries that each replica has confirmed.
     private var held: [Int]
     private var waiting: [(call: CallID, count: Int)] = []
@@ -184,7 +184,7 @@ package struct ReplicatedKV: System {
       self.held = nodes.map { _ in held }
       hasNews = held == 0
     }
-    package var isLeader: Bool { id == nodes.first }
+    var isLeader: Bool { id == nodes.first }
     fileprivate var majority: Int { nodes.count / 2 + 1 }
     /// The number of entries that a majority holds.
     private var safeCount: Int {
@@ -194,7 +194,7 @@ package struct ReplicatedKV: System {
     }
     private func value(of key: String) -> String? { disk.log.last { $0.key == key }?.value }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("role", .symbol(["leader", "replica"]), "whether it takes the writes") {
         .text($0.isLeader ? "leader" : "replica")
       },
@@ -206,8 +206,8 @@ package struct ReplicatedKV: System {
         $0.isLeader ? .int(min($0.safeCount, $0.disk.log.count)) : .none
       },
     ]
-    package var badge: Badge { isLeader ? Badge("LEAD", tone: .strong) : Badge("COPY") }
-    package mutating func start(_ io: inout Effects<Self>) {
+    var badge: Badge { isLeader ? Badge("LEAD", tone: .strong) : Badge("COPY") }
+    mutating func start(_ io: inout Effects<Self>) {
       if let cutOff { io.note("cuts off \(cutOff.text), which is half written") }
       if isLeader {
         copyAgain(&io)
@@ -215,7 +215,7 @@ package struct ReplicatedKV: System {
         io.send(.have(count: disk.log.count), to: nodes[0])
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .read where store.reads == .leader && !isLeader:
         io.note("hands the read on to the leader")
@@ -227,7 +227,7 @@ package struct ReplicatedKV: System {
       case .write(let key, let value): append(Entry(key: key, value: value, call: call.number), call, &io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .forward(.write(let key, let value), let call):
         append(Entry(key: key, value: value, call: call.number), call, &io)
@@ -256,7 +256,7 @@ package struct ReplicatedKV: System {
     private func answer(_ key: String, _ call: CallID, _ io: inout Effects<Self>) {
       io.reply(value(of: key).map(Value.text) ?? .none, to: call)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
 
     private mutating func append(_ entry: Entry, _ call: CallID, _ io: inout Effects<Self>) {
       // A request that arrives again is answered again, but its write would replace later ones.

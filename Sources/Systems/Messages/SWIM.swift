@@ -13,26 +13,26 @@ import Engine
 /// order of the pings). There, dead is for ever. Here, a dead member may contradict as well, and after each
 /// round a member pings a dead one, as HashiCorp's memberlist and Serf do. So a partition heals.
 /// Left out: members that join for the first time, and the choice of the period by measured delays.
-package struct SWIM: System {
-  package enum Detector: String, CaseIterable, Sendable { case swim, allToAll = "all_to_all" }
-  package enum Order: String, CaseIterable, Sendable { case roundRobin = "round_robin", random }
-  package var members = 12
-  package var detector = Detector.swim
-  package var indirect = 3
-  package var suspicion = Duration.seconds(3)
-  package var order = Order.roundRobin
-  package var refute = true
+struct SWIM: System {
+  enum Detector: String, CaseIterable, Sendable { case swim, allToAll = "all_to_all" }
+  enum Order: String, CaseIterable, Sendable { case roundRobin = "round_robin", random }
+  var members = 12
+  var detector = Detector.swim
+  var indirect = 3
+  var suspicion = Duration.seconds(3)
+  var order = Order.roundRobin
+  var refute = true
 
   /// The time between two pings of a member, and how long it waits before it asks others.
-  package static let period = Duration.milliseconds(500), patience = Duration.milliseconds(150)
+  static let period = Duration.milliseconds(500), patience = Duration.milliseconds(150)
   /// The most rumours in one message.
   static let mostRumours = 6
   /// How often a member passes on a rumour: three times the decimal logarithm of the members, rounded up.
   /// Source: `retransmitLimit` of HashiCorp's memberlist; section 4.1 has λ log n.
-  package static func copies(members: Int) -> Int { members < 1 ? 0 : 3 * String(members).utf8.count }
+  static func copies(members: Int) -> Int { members < 1 ? 0 : 3 * String(members).utf8.count }
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "swim", version: 1, title: "Who is still there?",
     summary: "Many members ping each other in turns, and pass on who is suspected and who is dead.",
     sources: [
@@ -41,7 +41,7 @@ package struct SWIM: System {
     ],
     leftOut: "members that join for the first time, and a period that follows the measured delays",
     shape: .ring, nodes: (1...12).map { "n\($0)" })
-  package static let parameters: [Parameter<SWIM>] = [
+  static let parameters: [Parameter<SWIM>] = [
     .nodes("members", \.members, 6...64, "how many members there are"),
     .choice("detector", \.detector, "who watches whom: one other in turns, or everybody everybody"),
     .count("indirect", \.indirect, 0...3, "how many others ping a member that has not answered"),
@@ -50,7 +50,7 @@ package struct SWIM: System {
     .choice("order", \.order, "whom a member pings next: each once in a round, or anybody by chance"),
     .flag("refute", \.refute, "whether a member contradicts when it hears that it is suspected or dead"),
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Member>("each member holds for dead who is down, and nobody else") { members in
       let running = Set(members.map(\.id))
       return members.allSatisfy { member in
@@ -61,11 +61,11 @@ package struct SWIM: System {
   ]
   /// So long that a message can be followed on the screen, and that an answer by way of another member comes
   /// within the period.
-  package static let latency = Duration.milliseconds(40)
+  static let latency = Duration.milliseconds(40)
   /// Twice the longest round of the pings, and the time for a suspicion.
-  package static let settling = Duration.seconds(40)
+  static let settling = Duration.seconds(40)
 
-  package static let metrics = [
+  static let metrics = [
     Metric<SWIM>("load", .int, "the messages that a member sends in a second, on average") { run in
       let seconds = Int((run.now - .zero).inMicroseconds / 1_000_000)
       let sent = messagesEachSecond(in: run).prefix(seconds).reduce(0, +)
@@ -79,7 +79,7 @@ package struct SWIM: System {
       return .int(Set(members.flatMap(\.dead)).intersection(running).count)
     },
   ]
-  package static let tables = [
+  static let tables = [
     Table<SWIM>(
       "rumours", "the members that somebody who runs suspects or holds for dead",
       [
@@ -90,7 +90,7 @@ package struct SWIM: System {
         FieldSchema("spread", .time, "from the first who held it for dead to the last; nil until all do"),
       ], rumours)
   ]
-  package static let series = [
+  static let series = [
     Series<SWIM>(
       "sent", "messages that a member sent in that second, on average", unit: .perSecond,
       chart: "Messages of a member"
@@ -99,10 +99,10 @@ package struct SWIM: System {
     }
   ]
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Member {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Member {
     Member(id: id, nodes: nodes, settings: self)
   }
-  package func adjust(_ node: inout Member) { node.settings = self }
+  func adjust(_ node: inout Member) { node.settings = self }
 
   private static func messagesEachSecond(in run: Simulation<SWIM>) -> [Int] {
     var sums: [Int] = []
@@ -129,38 +129,38 @@ package struct SWIM: System {
   }
 
   /// What a member holds of another. The later case wins where the incarnation is the same: section 4.2.
-  package enum State: Sendable, Comparable { case alive, suspected, dead }
-  package struct Opinion: Sendable {
+  enum State: Sendable, Comparable { case alive, suspected, dead }
+  struct Opinion: Sendable {
     fileprivate(set) var state = State.alive, incarnation = 0
     /// By the clock of the member that holds it.
     fileprivate(set) var since = Instant.zero
   }
-  package struct Rumour: Sendable {
+  struct Rumour: Sendable {
     let member: NodeID, state: State, incarnation: Int
     fileprivate func overrides(_ opinion: Opinion) -> Bool {
       (incarnation, state) > (opinion.incarnation, opinion.state)
     }
   }
   /// What every ping and every answer carries along: the sender's own incarnation, and rumours about others.
-  package struct News: Sendable, Readable {
+  struct News: Sendable, Readable {
     let incarnation: Int, rumours: [Rumour]
-    package var fields: [Field] {
+    var fields: [Field] {
       let words = rumours.map { Value.list([.node($0.member), .text("\($0.state)"), .int($0.incarnation)]) }
       return [Field(name: "incarnation", value: .int(incarnation))]
         + (words.isEmpty ? [] : [Field(name: "rumours", value: .list(words))])
     }
   }
 
-  package struct Member: Node {
-    package enum Message: NamedKinds {
+  struct Member: Node {
+    enum Message: NamedKinds {
       /// `by` wants to know whether the receiver runs. It is the sender, or has asked the sender.
       case ping(by: NodeID, round: Int, News)
       /// The receiver is to ping this member for the sender.
       case ask(about: NodeID, round: Int, News)
       case ack(of: NodeID, to: NodeID, round: Int, News)
       case heartbeat
-      package static var kinds: [String] { ["ping", "ask", "ack", "heartbeat"] }
-      package var kind: Int {
+      static var kinds: [String] { ["ping", "ask", "ack", "heartbeat"] }
+      var kind: Int {
         switch self {
         case .ping: 0
         case .ask: 1
@@ -169,10 +169,10 @@ package struct SWIM: System {
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case period, answer, verdict(NodeID)
-      package static var kinds: [String] { ["period", "answer", "verdict"] }
-      package var kind: Int {
+      static var kinds: [String] { ["period", "answer", "verdict"] }
+      var kind: Int {
         switch self {
         case .period: 0
         case .answer: 1
@@ -187,7 +187,7 @@ package struct SWIM: System {
     }
     /// What it holds of each member; of itself, its own incarnation.
     fileprivate private(set) var opinions: [Opinion]
-    package private(set) var suspects: [NodeID] = [], dead: [NodeID] = []
+    private(set) var suspects: [NodeID] = [], dead: [NodeID] = []
     /// The others that are not dead in the order of its pings, and how many of them had their turn.
     private var turns: [NodeID], turn: Int
     /// Whom it has pinged in this round, until the answer comes.
@@ -205,9 +205,9 @@ package struct SWIM: System {
       turns = nodes.filter { $0 != id }
       turn = turns.count
     }
-    package mutating func keepMeasures(of last: Member) { sent = last.sent }
+    mutating func keepMeasures(of last: Member) { sent = last.sent }
 
-    package static let fields: [NodeField<Member>] = [
+    static let fields: [NodeField<Member>] = [
       NodeField("suspects", .list(.node), "whom it suspects") { .list($0.suspects.map(Value.node)) },
       NodeField("dead", .list(.node), "whom it holds for dead") { .list($0.dead.map(Value.node)) },
       NodeField("pings", .node, "whose answer it waits for; nil if it has the answer") {
@@ -217,16 +217,16 @@ package struct SWIM: System {
         .int($0.opinions[$0.id.index].incarnation)
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       guard suspects.isEmpty else { return Badge("WARY", tone: .waiting) }
       return dead.isEmpty ? Badge() : Badge("SURE", tone: .strong)
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       // The periods of the members begin at different times.
       io.setTimer(.period, after: io.random.duration(.zero...SWIM.period))
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .period:
         io.setTimer(.period, after: SWIM.period)
@@ -239,7 +239,7 @@ package struct SWIM: System {
         hear(Rumour(member: member, state: .dead, incarnation: opinion.incarnation), &io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ping(let asker, let round, let news):
         hear(news, from: sender, &io)

@@ -12,9 +12,9 @@ import Engine
 /// levels of knowledge are from Halpern & Moses, "Knowledge and Common Knowledge in a Distributed
 /// Environment", JACM 1990.
 /// Left out: generals who lie.
-package struct TwoGenerals: System {
+struct TwoGenerals: System {
   /// The message that a general must have sent or received to attack.
-  package enum Rule: String, CaseIterable, Sendable {
+  enum Rule: String, CaseIterable, Sendable {
     case last, first, second, third, fourth, fifth, sixth, seventh, never
 
     /// Returns the number of that message, where the plan is 1; nil if `k` acknowledgements do not reach it.
@@ -28,15 +28,15 @@ package struct TwoGenerals: System {
       }
     }
   }
-  package var k = 1
-  package var g1Rule = Rule.last
-  package var g2Rule = Rule.last
-  package var copies = 1
-  package var dawn = Duration.seconds(8)
-  package var nights = 1
+  var k = 1
+  var g1Rule = Rule.last
+  var g2Rule = Rule.last
+  var copies = 1
+  var dawn = Duration.seconds(8)
+  var nights = 1
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "two-generals", version: 3, title: "Two generals and a valley",
     summary: "g1 tells g2 that they attack at dawn; the messengers may be caught.",
     sources: [
@@ -46,8 +46,8 @@ package struct TwoGenerals: System {
       "Halpern & Moses, Knowledge and Common Knowledge in a Distributed Environment, JACM 1990",
     ],
     leftOut: "generals who lie", shape: .row, nodes: ["g1", "g2"])
-  package static let latency = Duration.seconds(1)
-  package static let parameters: [Parameter<TwoGenerals>] = [
+  static let latency = Duration.seconds(1)
+  static let parameters: [Parameter<TwoGenerals>] = [
     .count("k", \.k, 0...6, "how many acknowledgements follow the plan, in turns"),
     .choice("g1_rule", \.g1Rule, "g1 attacks if it has sent or received that message"),
     .choice("g2_rule", \.g2Rule, "g2 attacks if it has sent or received that message"),
@@ -55,12 +55,12 @@ package struct TwoGenerals: System {
     .time("dawn", \.dawn, .seconds(1)...(.seconds(86_400)), "how long after dusk it dawns"),
     .count("nights", \.nights, 1...10_000, "how many nights there are, with a plan in each; a day takes 1s"),
   ]
-  package static let metrics: [Metric<TwoGenerals>] = [
+  static let metrics: [Metric<TwoGenerals>] = [
     Metric("dawns", .int, "dawns at which both have decided") { .int($0.dawns.count) },
     Metric("alone", .int, "dawns at which one of them attacked alone") { .int($0.dawns.alone) },
     Metric("victories", .int, "dawns at which both attacked") { .int($0.dawns.victories) },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<General>("g2 attacks only if it has heard of the plan") { generals in
       generals.allSatisfy { $0.isFirst || $0.disk.decision != true || $0.disk.heard >= 1 }
     },
@@ -69,20 +69,20 @@ package struct TwoGenerals: System {
       return abs(generals[0].knows - generals[1].knows) <= 1
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<General>("both have decided") { generals in
       // In the nights after the first, they have not decided yet about the next dawn.
       generals.allSatisfy { $0.disk.decisions.count > 0 }
     }
   ]
   /// They decide at the first dawn, whatever has happened before. A clock can be some seconds late.
-  package var recovery: Duration { Self.settling + dawn }
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<General.Disk>) -> General {
+  var recovery: Duration { Self.settling + dawn }
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<General.Disk>) -> General {
     var disk = General.Disk()
     if case .restart(let kept) = power { disk = kept }
     return General(isFirst: id.index == 0, other: nodes.first { $0 != id }, war: self, disk: disk)
   }
-  package func adjust(_ node: inout General) { node.war = self }
+  func adjust(_ node: inout General) { node.war = self }
 }
 
 extension Simulation<TwoGenerals> {
@@ -97,8 +97,8 @@ extension Simulation<TwoGenerals> {
 }
 
 /// The decisions of a general at all dawns so far.
-package struct Decisions: Sendable {
-  package private(set) var count = 0
+struct Decisions: Sendable {
+  private(set) var count = 0
   /// One bit for each dawn: whether the general attacked.
   private var words: [UInt64] = []
 
@@ -125,29 +125,29 @@ package struct Decisions: Sendable {
 }
 
 extension TwoGenerals {
-  package struct General: Node {
-    package typealias Request = Never
+  struct General: Node {
+    typealias Request = Never
     /// The position of a message in the exchange.
-    package struct Errand: Hashable, Sendable, Readable {
+    struct Errand: Equatable, Sendable, Readable {
       /// Counted from 0; and which message of that night it is, the plan being 1.
       let night: Int, number: Int
-      package var fields: [Field] { [Field(name: "step", value: .int(number))] }
+      var fields: [Field] { [Field(name: "step", value: .int(number))] }
     }
-    package enum Message: NamedKinds {
+    enum Message: NamedKinds {
       /// The plan to attack at dawn.
       case plan(Errand)
       /// The acknowledgement of the message before it.
       case ack(Errand)
-      package static var kinds: [String] { ["plan", "ack"] }
-      package var kind: Int { if case .plan = self { 0 } else { 1 } }
+      static var kinds: [String] { ["plan", "ack"] }
+      var kind: Int { if case .plan = self { 0 } else { 1 } }
       fileprivate var errand: Errand {
         switch self {
         case .plan(let errand), .ack(let errand): errand
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case dawn, dusk }
-    package struct Disk: Sendable, Readable {
+    enum Timer: String, CaseIterable, NamedKinds { case dawn, dusk }
+    struct Disk: Sendable, Readable {
       /// Which night it is, counted from 0, and when it began, on this general's clock.
       var night = 0, dusk = Instant.zero
       /// The last message of this night that was received, and the last received or sent; 0 is none.
@@ -156,7 +156,7 @@ extension TwoGenerals {
       var decision: Bool?
       var decisions = Decisions()
 
-      package var fields: [Field] {
+      var fields: [Field] {
         [
           Field(name: "night", value: .int(night + 1)), Field(name: "dusk", value: .time(dusk - .zero)),
           Field(name: "heard", value: .int(heard)), Field(name: "handled", value: .int(handled)),
@@ -169,7 +169,7 @@ extension TwoGenerals {
     let isFirst: Bool
     let other: NodeID?
     fileprivate(set) var war: TwoGenerals
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
 
     init(isFirst: Bool, other: NodeID?, war: TwoGenerals, disk: Disk) {
       (self.isFirst, self.other, self.war, self.disk) = (isFirst, other, war, disk)
@@ -180,7 +180,7 @@ extension TwoGenerals {
       if knows == 0 { return "I know nothing" }
       return (1..<max(1, knows)).reduce("I know") { $0 + ($1 % 2 == 1 ? " that he knows" : " that I know") }
     }
-    package static let fields: [NodeField<General>] = [
+    static let fields: [NodeField<General>] = [
       NodeField("knows", .int, "how deep it knows of the plan: 1 is \"I know\", 2 \"I know that he knows\"") {
         .int($0.knows)
       },
@@ -189,7 +189,7 @@ extension TwoGenerals {
         node.disk.decision.map { .text($0 ? "attack" : "wait") } ?? .none
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       switch disk.decision {
       case true: Badge("GO", tone: .strong)
       case false: Badge("STAY", tone: .waiting)
@@ -197,11 +197,11 @@ extension TwoGenerals {
       }
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if disk.handled == 0, disk.decision == nil { return beginNight(&io) }
       awaitSun(&io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .dawn: if disk.decision == nil { decide(&io) }
       case .dusk:
@@ -212,7 +212,7 @@ extension TwoGenerals {
         beginNight(&io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       let errand = message.errand
       guard errand.night == disk.night, errand.number > disk.heard else { return }
       guard disk.decision == nil else { return io.note("hears message \(errand.number) too late") }

@@ -1,7 +1,7 @@
 import Engine
 
 /// Returns the text with one flipped bit, which a checksum would detect. An empty text becomes `?`.
-package func bitFlipped(_ text: String, _ random: inout Random) -> String {
+func bitFlipped(_ text: String, _ random: inout Random) -> String {
   var characters = Array(text)
   guard !characters.isEmpty else { return "?" }
   let place = Int(random.below(Int64(characters.count)))

@@ -2,8 +2,8 @@
 ///
 /// Ask `admit` before a call. If that gives a permit, make the call, and hand the permit to `record` once,
 /// when the call has been answered or has timed out. Times are microseconds of the caller's monotonic clock.
-struct CircuitBreaker: Hashable, Sendable {
-  struct Settings: Hashable, Sendable {
+struct CircuitBreaker: Equatable, Sendable {
+  struct Settings: Equatable, Sendable {
     /// How far back the breaker looks. It forgets in steps of a tenth of this.
     var window: Int64 = 10_000_000
     /// With fewer calls in the window it stays closed, even if all of them failed.
@@ -20,11 +20,11 @@ struct CircuitBreaker: Hashable, Sendable {
   }
 
   /// Leave to make one call. It keeps the outcome of an older call from being taken for that of the trial.
-  struct Permit: Hashable, Sendable {
+  struct Permit: Equatable, Sendable {
     fileprivate let epoch: Int
   }
 
-  private struct Bucket: Hashable, Sendable {
+  private struct Bucket: Equatable, Sendable {
     let start: Int64
     var calls = 0
     var failures = 0

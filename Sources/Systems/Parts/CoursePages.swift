@@ -1,8 +1,8 @@
 /// A short page about one lesson of the course.
-package struct CoursePage: Sendable {
+struct CoursePage: Sendable {
   /// The id of the lesson, which never changes.
-  package let title: String
-  package let text: String
+  let title: String
+  let text: String
 
   fileprivate init(_ title: String, _ text: String) { (self.title, self.text) = (title, text) }
 }
@@ -11,9 +11,9 @@ package struct CoursePage: Sendable {
 ///
 /// They are a part of the systems that read them: a changed word changes the recorded runs of these systems.
 /// So they do not follow the wording of the lessons.
-package enum CoursePages {
+enum CoursePages {
   /// In the order of the course.
-  package static let all =
+  static let all =
     messages + time + failure + copies + agreement + growing + data + services + trust
 
   private static let messages = [

@@ -8,31 +8,31 @@ import Engine
 /// has about twice as many keys.
 /// Source: Karger et al., Consistent Hashing and Random Trees, STOC 1997; virtual nodes as in DeCandia et
 /// al., Dynamo, SOSP 2007, 4.2.
-package struct HashRing: Sendable {
+struct HashRing: Sendable {
   /// One virtual node: a node at a place on the ring.
-  package struct Token: Sendable {
+  struct Token: Sendable {
     let place: UInt64, node: NodeID
-    package init(place: UInt64, node: NodeID) { (self.place, self.node) = (place, node) }
+    init(place: UInt64, node: NodeID) { (self.place, self.node) = (place, node) }
   }
   /// In the order of their places.
   private let tokens: [Token]
 
-  package init(tokens: [Token]) {
+  init(tokens: [Token]) {
     self.tokens = tokens.sorted { ($0.place, $0.node) < ($1.place, $1.node) }
   }
-  package init(nodes: [NodeID], virtualNodes: Int) {
+  init(nodes: [NodeID], virtualNodes: Int) {
     self.init(tokens: nodes.flatMap { HashRing.tokens(of: $0, count: virtualNodes) })
   }
   /// The virtual nodes of a node. With a larger count, the first ones stay where they are.
-  package static func tokens(of node: NodeID, count: Int) -> [Token] {
+  static func tokens(of node: NodeID, count: Int) -> [Token] {
     (0..<count).map { Token(place: place(of: "node \(node.index), \($0)"), node: node) }
   }
 
   /// The node to which a place belongs: the one of the first token at that place or behind it. Nil if the
   /// ring is empty.
-  package func node(at place: UInt64) -> NodeID? { tokens.isEmpty ? nil : tokens[index(at: place)].node }
+  func node(at place: UInt64) -> NodeID? { tokens.isEmpty ? nil : tokens[index(at: place)].node }
   /// All nodes in the order in which they follow on the key. The first ones are its preference list.
-  package func nodes(after key: String) -> [NodeID] {
+  func nodes(after key: String) -> [NodeID] {
     let start = index(at: HashRing.place(of: key))
     var nodes: [NodeID] = []
     for token in tokens[start...] + tokens[..<start] where !nodes.contains(token.node) {
@@ -52,7 +52,7 @@ package struct HashRing: Sendable {
 
   /// The place of a text on the ring: FNV-1a, whose bits are mixed once more because texts of similar ends
   /// would lie side by side.
-  package static func place(of text: String) -> UInt64 {
+  static func place(of text: String) -> UInt64 {
     var hash: UInt64 = 0xcbf2_9ce4_8422_2325
     for byte in text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
     var mixer = SplitMix64(state: hash)

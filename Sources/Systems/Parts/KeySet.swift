@@ -2,25 +2,25 @@ import Engine
 
 /// A set of keys, which are numbers from 0 to 1023. It is one value without memory of its own, because a node
 /// saves its disk after every event.
-package struct KeySet: Equatable, Sendable, Readable {
+struct KeySet: Equatable, Sendable, Readable {
   private var bits = SIMD16<UInt64>()
 
-  package init() {}
-  package init(_ keys: some Sequence<Int>) { for key in keys { insert(key) } }
+  init() {}
+  init(_ keys: some Sequence<Int>) { for key in keys { insert(key) } }
 
-  package var isEmpty: Bool { bits == SIMD16() }
-  package var count: Int { (0..<16).reduce(0) { $0 + bits[$1].nonzeroBitCount } }
-  package func contains(_ key: Int) -> Bool { bits[key / 64] & 1 << UInt64(key % 64) != 0 }
-  package mutating func insert(_ key: Int) { bits[key / 64] |= 1 << UInt64(key % 64) }
-  package mutating func formUnion(_ other: KeySet) { bits |= other.bits }
-  package mutating func subtract(_ other: KeySet) { bits &= ~other.bits }
-  package func intersection(_ other: KeySet) -> KeySet {
+  var isEmpty: Bool { bits == SIMD16() }
+  var count: Int { (0..<16).reduce(0) { $0 + bits[$1].nonzeroBitCount } }
+  func contains(_ key: Int) -> Bool { bits[key / 64] & 1 << UInt64(key % 64) != 0 }
+  mutating func insert(_ key: Int) { bits[key / 64] |= 1 << UInt64(key % 64) }
+  mutating func formUnion(_ other: KeySet) { bits |= other.bits }
+  mutating func subtract(_ other: KeySet) { bits &= ~other.bits }
+  func intersection(_ other: KeySet) -> KeySet {
     var both = self
     both.bits &= other.bits
     return both
   }
   /// The keys that are in at least `count` of the sets.
-  package static func inAtLeast(_ count: Int, of sets: [KeySet]) -> KeySet {
+  static func inAtLeast(_ count: Int, of sets: [KeySet]) -> KeySet {
     // At each index, the keys that are in more than so many of the sets until now.
     var levels = Array(repeating: KeySet(), count: count)
     for set in sets {
@@ -32,7 +32,7 @@ package struct KeySet: Equatable, Sendable, Readable {
     return levels[count - 1]
   }
   /// The lowest of the keys, `count` of them at most.
-  package func prefix(_ count: Int) -> KeySet {
+  func prefix(_ count: Int) -> KeySet {
     var (first, rest, missing) = (KeySet(), self, count)
     for word in 0..<16 {
       while missing > 0, rest.bits[word] != 0 {
@@ -45,5 +45,5 @@ package struct KeySet: Equatable, Sendable, Readable {
     return first
   }
   /// People read how many there are.
-  package var fields: [Field] { [Field(name: "count", value: .int(count))] }
+  var fields: [Field] { [Field(name: "count", value: .int(count))] }
 }

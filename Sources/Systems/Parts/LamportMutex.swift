@@ -1,9 +1,9 @@
 import Engine
 
 /// A Lamport time with its node. This gives a total order, because the node decides between equal times.
-package struct LamportStamp: Hashable, Comparable, Sendable {
-  package let time: Int, node: NodeID
-  package static func < (one: Self, other: Self) -> Bool {
+struct LamportStamp: Comparable, Sendable {
+  let time: Int, node: NodeID
+  static func < (one: Self, other: Self) -> Bool {
     (one.time, one.node.index) < (other.time, other.node.index)
   }
 }

@@ -8,28 +8,28 @@ import Engine
 /// only the four basic operations and the square root, so that every machine computes the same result.
 /// Source: Hayashibara, Défago, Yared & Katayama, "The phi Accrual Failure Detector" (SRDS 2004), 4.3. The
 /// two gaps that a window begins with, and the lower limit of the deviation, are from Akka.
-package struct PhiAccrual: Sendable {
+struct PhiAccrual: Sendable {
   /// The last gaps between arrivals in microseconds, oldest first, at most `capacity` of them.
   private var gaps: [Int64] = []
   private var capacity: Int
   /// The sums are integers, because floating-point sums would lose precision as gaps are added and removed.
   private var sum: Int128 = 0, squares: Int128 = 0
-  package private(set) var mean = 0.0, deviation = 0.0
+  private(set) var mean = 0.0, deviation = 0.0
 
   /// - Parameter expected: The gap, in microseconds, that is assumed before any gap is known.
-  package init(capacity: Int, expected: Int64) {
+  init(capacity: Int, expected: Int64) {
     self.capacity = max(2, capacity)
     add(expected - expected / 4)
     add(expected + expected / 4)
   }
 
-  package mutating func add(_ gap: Int64) {
+  mutating func add(_ gap: Int64) {
     take(gap, times: 1)
     gaps.append(gap)
     resize(capacity)
   }
   /// Keeps only the last `capacity` gaps.
-  package mutating func resize(_ capacity: Int) {
+  mutating func resize(_ capacity: Int) {
     self.capacity = max(2, capacity)
     let old = max(0, gaps.count - self.capacity)
     for gap in gaps.prefix(old) { take(gap, times: -1) }
@@ -44,11 +44,11 @@ package struct PhiAccrual: Sendable {
   }
 
   /// Returns the phi of a silence in microseconds. The deviation counts as at least `floor`.
-  package func phi(_ silence: Int64, floor: Int64) -> Double {
+  func phi(_ silence: Int64, floor: Int64) -> Double {
     NormalTail.phi((Double(silence) - mean) / max(deviation, Double(floor)))
   }
   /// Returns the shortest silence, in microseconds, whose phi is at least `threshold`.
-  package func silence(reaching threshold: Int, floor: Int64) -> Int64 {
+  func silence(reaching threshold: Int, floor: Int64) -> Int64 {
     let time = mean + NormalTail.deviations(reaching: threshold) * max(deviation, Double(floor))
     let whole = Int64(max(0, min(time, Double(Distribution.longest))))
     return Double(whole) < time ? whole + 1 : whole
@@ -56,13 +56,13 @@ package struct PhiAccrual: Sendable {
 }
 
 /// The upper tail of the standard normal distribution.
-package enum NormalTail {
+enum NormalTail {
   /// Returns -log10 of the probability of a value above `z`. It is exact to 12 digits, and finite even where
   /// the probability itself is too small for a `Double`.
   ///
   /// Below 3 it uses the series `z + z^3/3 + z^5/15 + ...`, and from 3 on Laplace's continued fraction
   /// `1/(z + 1/(z + 2/(z + 3/...)))`. Both are multiplied by the density.
-  package static func phi(_ z: Double) -> Double {
+  static func phi(_ z: Double) -> Double {
     if z < 3 {
       guard z > -8 else { return 0 }
       var term = z, sum = z, odd = 1.0
@@ -78,7 +78,7 @@ package enum NormalTail {
     return (z * z / 2 + lnRoot + Numerics.ln(fraction)) / ln10
   }
   /// Returns the number of deviations above the mean at which phi is `threshold`.
-  package static func deviations(reaching threshold: Int) -> Double {
+  static func deviations(reaching threshold: Int) -> Double {
     -Numerics.normalQuantile(Numerics.exp(-Double(threshold) * ln10))
   }
 

@@ -2,33 +2,33 @@ import Engine
 
 /// Decides which of two values of a key is newer: the one with the larger number, and of equal numbers the
 /// one of the later node.
-package struct Stamp: Hashable, Comparable, Sendable {
-  package var number = 0
-  package var node = NodeID(0)
-  package static func < (a: Stamp, b: Stamp) -> Bool { (a.number, a.node) < (b.number, b.node) }
-  package var value: Value { .list([.int(number), .node(node)]) }
+struct Stamp: Comparable, Sendable {
+  var number = 0
+  var node = NodeID(0)
+  static func < (a: Stamp, b: Stamp) -> Bool { (a.number, a.node) < (b.number, b.node) }
+  var value: Value { .list([.int(number), .node(node)]) }
 }
 
 /// A value with its stamp. Before the first write of a key, the value is nil and the number is 0.
-package struct StampedValue: Hashable, Sendable, Readable, CustomStringConvertible {
-  package let key: String
-  package var value: String?
-  package var stamp = Stamp()
+struct StampedValue: Equatable, Sendable, Readable, CustomStringConvertible {
+  let key: String
+  var value: String?
+  var stamp = Stamp()
   /// The number of the operation that wrote it. The protocols do not use it; checks do.
-  package var call: Int?
-  package var description: String { "\(key)=\(value ?? "-")" }
-  package var fields: [Field] { [Field(name: key, value: value.map(Value.text) ?? .none)] }
+  var call: Int?
+  var description: String { "\(key)=\(value ?? "-")" }
+  var fields: [Field] { [Field(name: key, value: value.map(Value.text) ?? .none)] }
 }
 
 /// The disk of a replica that keeps the newest value of each key.
-package struct StampedDisk: Sendable, Readable {
+struct StampedDisk: Sendable, Readable {
   /// One value for each key, ordered by key.
-  package private(set) var values: [StampedValue] = []
+  private(set) var values: [StampedValue] = []
   /// The numbers of the writes that clients asked this replica for. A copy of a request must not write a
   /// second time.
   private var taken: Set<Int> = []
 
-  package func value(of key: String) -> StampedValue {
+  func value(of key: String) -> StampedValue {
     values.first { $0.key == key } ?? StampedValue(key: key)
   }
   /// Returns false if the replica has got this request before.
@@ -44,7 +44,7 @@ package struct StampedDisk: Sendable, Readable {
     }
   }
 
-  package var fields: [Field] {
+  var fields: [Field] {
     values.map { held in
       let value = held.value.map(Value.text) ?? .none
       return Field(name: held.key, value: .list([value, .text("stamp"), held.stamp.value]))
@@ -72,15 +72,15 @@ extension [StampedValue] {
 }
 
 /// What replicas with stamped values say to each other.
-package enum ReplicaMessage: NamedKinds {
+enum ReplicaMessage: NamedKinds {
   /// Asks what the receiver holds, for the operation of that number.
   case ask(key: String, op: Int)
   case tell(StampedValue, op: Int)
   case store(StampedValue)
   /// The sender holds this value, or a newer one.
   case stored(StampedValue)
-  package static var kinds: [String] { ["ask", "tell", "store", "stored"] }
-  package var kind: Int {
+  static var kinds: [String] { ["ask", "tell", "store", "stored"] }
+  var kind: Int {
     switch self {
     case .ask: 0
     case .tell: 1

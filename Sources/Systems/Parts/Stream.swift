@@ -2,7 +2,7 @@ import Engine
 
 /// A message between the two ends of a stream. `connection` stands for the initial sequence number. It is
 /// random, so that a segment of an earlier connection is not taken for one of this connection.
-package enum StreamMessage: NamedKinds {
+enum StreamMessage: NamedKinds {
   /// A datagram outside of any connection.
   case number(Int)
   case syn(connection: Int)
@@ -12,8 +12,8 @@ package enum StreamMessage: NamedKinds {
   /// Acknowledges all numbers before `next`.
   case ack(next: Int, connection: Int)
   case reset(connection: Int)
-  package static var kinds: [String] { ["number", "syn", "synack", "segment", "ack", "reset"] }
-  package var kind: Int {
+  static var kinds: [String] { ["number", "syn", "synack", "segment", "ack", "reset"] }
+  var kind: Int {
     switch self {
     case .number: 0
     case .syn: 1
@@ -31,30 +31,30 @@ package enum StreamMessage: NamedKinds {
 /// Source: RFC 9293 (2022), sections 3.5 (opening), 3.8.1 and 3.8.3 (retransmission, giving up), 3.10.7; the
 /// doubling of the timeout is RFC 6298 (2011), 5.5.
 /// Left out: closing, windows, congestion control, the receiver's own initial sequence number.
-package struct StreamSource: Sendable {
-  package enum State: Sendable { case closed, opening, open }
-  package enum Timer: Sendable { case again, giveUp }
+struct StreamSource: Sendable {
+  enum State: Sendable { case closed, opening, open }
+  enum Timer: Sendable { case again, giveUp }
   /// An action that this end requests from its node.
-  package enum Act: Sendable {
+  enum Act: Sendable {
     case send(StreamMessage), set(Timer, Duration), cancel(Timer), note(Note)
   }
-  package private(set) var state = State.closed
-  package private(set) var connection = 0
+  private(set) var state = State.closed
+  private(set) var connection = 0
   /// The numbers in the order in which they were written, and how many of them are acknowledged.
-  package private(set) var written: [Int] = []
-  package private(set) var known = 0
+  private(set) var written: [Int] = []
+  private(set) var known = 0
   /// How many numbers were acknowledged when this connection opened. It begins with the next number.
   private var base = 0
   private var wait = Duration.zero, isWaiting = false
   /// The time until the first retransmission, and the time until the connection is given up.
-  package var patience: (again: Duration, giveUp: Duration)
+  var patience: (again: Duration, giveUp: Duration)
 
-  package init(patience: (again: Duration, giveUp: Duration)) { self.patience = patience }
+  init(patience: (again: Duration, giveUp: Duration)) { self.patience = patience }
 
   /// The numbers that are sent in this connection.
-  package var inConnection: ArraySlice<Int> { written[base...] }
+  var inConnection: ArraySlice<Int> { written[base...] }
 
-  package mutating func write(_ number: Int, _ random: inout Random) -> [Act] {
+  mutating func write(_ number: Int, _ random: inout Random) -> [Act] {
     written.append(number)
     switch state {
     case .closed: return open(&random)
@@ -62,7 +62,7 @@ package struct StreamSource: Sendable {
     case .open: return [.send(segment(written.count - 1))] + startWaiting()
     }
   }
-  package mutating func take(_ message: StreamMessage, _ random: inout Random) -> [Act] {
+  mutating func take(_ message: StreamMessage, _ random: inout Random) -> [Act] {
     switch message {
     case .synack(connection) where state == .opening:
       state = .open
@@ -78,7 +78,7 @@ package struct StreamSource: Sendable {
     default: return []
     }
   }
-  package mutating func wake(_ timer: Timer, _ random: inout Random) -> [Act] {
+  mutating func wake(_ timer: Timer, _ random: inout Random) -> [Act] {
     guard isWaiting else { return [] }
     switch timer {
     case .again:
@@ -121,19 +121,19 @@ package struct StreamSource: Sendable {
 /// The receiving end of a stream. Inside one connection it delivers every number once and in order.
 ///
 /// Source: RFC 9293 (2022), section 3.10.7.
-package struct StreamSink: Sendable {
+struct StreamSink: Sendable {
   /// The open connection; nil if there is none.
-  package private(set) var connection: Int?
+  private(set) var connection: Int?
   /// The numbers that were delivered in this connection.
-  package private(set) var inConnection: [Int] = []
+  private(set) var inConnection: [Int] = []
   /// The numbers that arrived before an earlier number.
   private var early: [(sequence: Int, number: Int)] = []
   private var next: Int { inConnection.count + 1 }
 
-  package init() {}
+  init() {}
 
   /// - Returns: The answer, and the numbers that can be delivered now.
-  package mutating func take(_ message: StreamMessage) -> (answer: StreamMessage?, numbers: [Int]) {
+  mutating func take(_ message: StreamMessage) -> (answer: StreamMessage?, numbers: [Int]) {
     switch message {
     case .syn(let asked):
       // Another connection is open here. The sender does not know it, and will reset it (3.5.1).

@@ -1,14 +1,14 @@
 /// A word, and how often it occurs.
-package struct WordCount: Hashable, Sendable {
-  package let word: String
-  package private(set) var count: Int
+struct WordCount: Equatable, Sendable {
+  let word: String
+  private(set) var count: Int
 
   /// Counts the words of a text.
-  package static func counts(in text: String) -> [WordCount] {
+  static func counts(in text: String) -> [WordCount] {
     sum(InvertedIndex.words(in: text).map { WordCount(word: $0, count: 1) })
   }
   /// Adds up the counts of equal words. The result is in the order of the alphabet.
-  package static func sum(_ counts: [WordCount]) -> [WordCount] {
+  static func sum(_ counts: [WordCount]) -> [WordCount] {
     counts.sorted { $0.word < $1.word }.reduce(into: []) { sums, next in
       if sums.last?.word == next.word {
         sums[sums.count - 1].count += next.count

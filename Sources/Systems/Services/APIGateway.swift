@@ -10,28 +10,28 @@ import Engine
 /// all (`bulkhead off`), and waiting for ever (`timeout 0s`).
 /// Source: Nygard, Release It!, 2007. The timeout and the breaker have the defaults of Netflix's Hystrix.
 /// Left out: retries, adaptive concurrency limits, and services that get slower under load.
-package struct APIGateway: System {
-  package var timeout = Duration.seconds(1)
-  package var bulkhead = true
-  package var breaker = true
-  package var fallback = true
-  package var sleep = Duration.seconds(5)
-  package var window = Duration.seconds(10)
-  package var threshold = 50
-  package var volume = 20
-  package var threads = 10
-  package var recsTakes = Duration.milliseconds(50)
-  package var recsErrors = 0
+struct APIGateway: System {
+  var timeout = Duration.seconds(1)
+  var bulkhead = true
+  var breaker = true
+  var fallback = true
+  var sleep = Duration.seconds(5)
+  var window = Duration.seconds(10)
+  var threshold = 50
+  var volume = 20
+  var threads = 10
+  var recsTakes = Duration.milliseconds(50)
+  var recsErrors = 0
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "api-gateway", version: 1, title: "Ten threads and a slow service",
     summary: "A gateway calls recs and playback, with timeouts, bulkheads, circuit breakers and a fallback.",
     sources: ["Nygard, Release It!, Pragmatic Bookshelf, 2007", "Netflix, Hystrix wiki: How it Works"],
     leftOut: "retries, adaptive concurrency limits, and services that get slower under load",
     shape: .row, nodes: ["recs", "gateway", "playback"])
-  package static let latency = Duration.microseconds(500)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.microseconds(500)
+  static let parameters: [Parameter<Self>] = [
     .time("timeout", \.timeout, .zero...(.seconds(10)), "how long a thread waits; 0s is for ever"),
     .flag("bulkhead", \.bulkhead, "whether each service has half of the threads to itself"),
     .flag("breaker", \.breaker, "whether the gateway stops calling a service that fails"),
@@ -44,7 +44,7 @@ package struct APIGateway: System {
     .time("recs_takes", \.recsTakes, .milliseconds(1)...(.seconds(10)), "how long recs takes on average"),
     .count("recs_errors", \.recsErrors, 0...100, "the percentage of calls that recs answers with an error"),
   ]
-  package static let metrics: [Metric<Self>] = [
+  static let metrics: [Metric<Self>] = [
     Metric("films_started", .int, "requests for playback that succeeded") { .int($0.tally(.started).total) },
     Metric("films_failed", .int, "requests for playback that failed") { .int($0.tally(.failed).total) },
     Metric("popular_pages", .int, "requests for recs that got the fallback") {
@@ -52,7 +52,7 @@ package struct APIGateway: System {
     },
     Metric("error_pages", .int, "requests for recs that got an error") { .int($0.tally(.error).total) },
   ]
-  package static let series: [Series<Self>] = [
+  static let series: [Series<Self>] = [
     Series("started", "films that started", unit: .perSecond, chart: "Films") { $0.seconds(.started) },
     Series("failed", "films that did not start", unit: .perSecond, chart: "Films") { $0.seconds(.failed) },
     Series("personal", "pages with an answer of recs", unit: .perSecond, chart: "Pages") {
@@ -61,25 +61,25 @@ package struct APIGateway: System {
     Series("popular", "pages with the fallback", unit: .perSecond, chart: "Pages") { $0.seconds(.popular) },
     Series("error", "pages with an error", unit: .perSecond, chart: "Pages") { $0.seconds(.error) },
   ]
-  package static let invariants: [Invariant<Server>] = [
+  static let invariants: [Invariant<Server>] = [
     Invariant("no request fails because another service has all threads") { $0.allSatisfy { !$0.hasStarved } }
   ]
-  package static let eventualInvariants: [Invariant<Server>] = [
+  static let eventualInvariants: [Invariant<Server>] = [
     Invariant("no thread waits for an answer that will never come") { $0.allSatisfy { !$0.hasLeaked } },
     Invariant("the breaker of a healthy service is closed") { $0.allSatisfy(\.callsHealthyServices) },
   ]
-  package static let settling = APIGateway().recovery
+  static let settling = APIGateway().recovery
   /// The last failure can open a breaker for as long as it is in the window.
-  package var recovery: Duration {
+  var recovery: Duration {
     let calls: Duration = max(timeout, recsTakes) * 3
     return calls + window + sleep + Duration.seconds(2)
   }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Server {
     guard case .restart(let calls) = power else { return Server(id, nodes.count, self, calls: 0) }
     return Server(id, nodes.count, self, calls: calls)
   }
-  package func adjust(_ node: inout Server) { node.adopt(self) }
+  func adjust(_ node: inout Server) { node.adopt(self) }
 }
 
 extension Simulation<APIGateway> {
@@ -125,17 +125,17 @@ extension APIGateway {
   }
 
   /// The gateway, or one of its two services. Further nodes have nothing to do.
-  package struct Server: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       case call(Int), answer(Int, ok: Bool)
-      package static var kinds: [String] { ["call", "answer"] }
-      package var kind: Int { if case .call = self { 0 } else { 1 } }
+      static var kinds: [String] { ["call", "answer"] }
+      var kind: Int { if case .call = self { 0 } else { 1 } }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case arrive(NodeID), timeout(Int), done(Int)
-      package static var kinds: [String] { ["arrive", "timeout", "done"] }
-      package var kind: Int {
+      static var kinds: [String] { ["arrive", "timeout", "done"] }
+      var kind: Int {
         switch self {
         case .arrive: 0
         case .timeout: 1
@@ -157,7 +157,7 @@ extension APIGateway {
 
     private var settings: APIGateway
     /// How many calls it has made. It is on disk, so that a late answer never matches a newer call.
-    package private(set) var disk: Int
+    private(set) var disk: Int
     private var dependencies: [Dependency] = []
     private var workers = Workers<Int>()
     private var now: Int64 = 0
@@ -175,7 +175,7 @@ extension APIGateway {
       self.settings = settings
       if !settings.breaker { for index in dependencies.indices { dependencies[index].breaker = .init() } }
     }
-    package mutating func keepMeasures(of last: Server) { tallies = last.tallies }
+    mutating func keepMeasures(of last: Server) { tallies = last.tallies }
 
     private var busyThreads: Int { dependencies.reduce(0) { $0 + $1.calls.count } }
     fileprivate var hasLeaked: Bool {
@@ -191,7 +191,7 @@ extension APIGateway {
       let free = String(repeating: ".", count: max(0, settings.threads - busy))
       return String(repeating: "r", count: recs) + free + String(repeating: "p", count: busy - recs)
     }
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("pool", .text, "the threads: r waits for recs, p for playback, and a dot is free") {
         $0.dependencies.isEmpty ? .none : .text($0.signs)
       },
@@ -205,7 +205,7 @@ extension APIGateway {
         $0.dependencies.isEmpty ? .int($0.workers.working) : .none
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       guard let state = dependencies.first?.breaker.state else { return Badge() }
       let text = state == .closed ? "" : state == .open ? "OPEN" : "TRIAL"
       let isFailing = started.count(at: now) < requested.count(at: now)
@@ -216,10 +216,10 @@ extension APIGateway {
       return all == 0 ? .none : .percent(ppm: good * 100 / all * 10_000)
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       for dependency in dependencies { set(.arrive(dependency.node), within: APIGateway.gap, &io) }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch timer {
       case .arrive(let service):
@@ -232,7 +232,7 @@ extension APIGateway {
         io.send(.answer(number, ok: !fails), to: APIGateway.gateway)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch message {
       case .call(let number):

@@ -11,18 +11,18 @@ import Engine
 /// Source: Nygren, Sitaraman & Sun, The Akamai Network, ACM SIGOPS OSR 44(3), 2010; RFC 9111, HTTP Caching,
 /// for the age and the validation of a copy.
 /// Left out: sending viewers to another edge when theirs is down, and videos of different sizes.
-package struct CDN: System {
-  package var cache = 50
-  package var premiere = Duration.seconds(6)
-  package var prefill = Duration.seconds(5)
-  package var collapses = true
-  package var ttl = Duration.seconds(10)
-  package var purges = true
-  package var expires = true
-  package var bandwidth = 50
+struct CDN: System {
+  var cache = 50
+  var premiere = Duration.seconds(6)
+  var prefill = Duration.seconds(5)
+  var collapses = true
+  var ttl = Duration.seconds(10)
+  var purges = true
+  var expires = true
+  var bandwidth = 50
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "cdn", version: 1, title: "A premiere on three continents",
     summary: "Three edges keep copies of the origin's videos. At 6 s, a new series draws a crowd.",
     sources: [
@@ -31,8 +31,8 @@ package struct CDN: System {
     ],
     leftOut: "sending viewers to another edge when theirs is down, and videos of different sizes",
     shape: .tree, nodes: ["origin", "tokyo", "berlin", "rio"], examples: ["publish"])
-  package static let latency = Duration.milliseconds(75)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.milliseconds(75)
+  static let parameters: [Parameter<Self>] = [
     .count("cache", \.cache, 0...1_000, "how many videos an edge can keep"),
     .time("prefill", \.prefill, .zero...(.seconds(60)), "how early the edges begin to fetch the series"),
     .flag("collapse", \.collapses, "whether viewers of one video share a fetch"),
@@ -42,7 +42,7 @@ package struct CDN: System {
     .count("bandwidth", \.bandwidth, 5...1_000, "how many videos the origin can send in a second"),
     .time("premiere", \.premiere, .zero...(.seconds(60)), "when the series comes out"),
   ]
-  package static let metrics: [Metric<Self>] = [
+  static let metrics: [Metric<Self>] = [
     Metric("hit_ratio", .percent, "how many of all viewers were served from a cache") { run in
       .percent(ppm: run.total(\.hits) * 100 / max(1, run.total(\.count)) * 10_000)
     },
@@ -53,11 +53,11 @@ package struct CDN: System {
       .int($0.total(\.gaveUp))
     },
   ]
-  package static let series: [Series<Self>] = [
+  static let series: [Series<Self>] = [
     Series("hits", "served from a cache", unit: .perSecond, chart: "Viewers") { $0.sums(\.hitsBySecond) },
     Series("misses", "had to wait", unit: .perSecond, chart: "Viewers") { $0.sums(\.missesBySecond) },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Site>("no cache serves a version that was replaced more than ttl ago") { sites in
       guard let replaced = sites.first(where: \.isOrigin)?.disk else { return true }
       return sites.allSatisfy { site in
@@ -66,19 +66,19 @@ package struct CDN: System {
       }
     }
   ]
-  package static let progressProperties = [
+  static let progressProperties = [
     ProgressProperty<Site>("a viewer gets a video", atLeastEvery: .seconds(5)) {
       $0.reduce(0) { $0 + $1.audience.served }
     }
   ]
   /// An edge whose clock runs slow trusts its copies for too long.
-  package static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let survives = FaultKind.usual.filter { $0 != .clock }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<[Instant]>) -> Site {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<[Instant]>) -> Site {
     if case .restart(let disk) = power { return Site(id, nodes, self, disk: disk) }
     return Site(id, nodes, self, disk: [])
   }
-  package func adjust(_ node: inout Site) { node.adjust(to: self) }
+  func adjust(_ node: inout Site) { node.adjust(to: self) }
 
   /// The round trip between a viewer and the edge of the same city.
   static let lastMile = Duration.milliseconds(10)
@@ -96,25 +96,25 @@ extension Simulation<CDN> {
 }
 
 extension CDN {
-  package struct Publish: ClientRequest {
-    package static var usages: [Usage] { [Usage("publish", [], "replaces episode 1 at the origin")] }
-    package init?(words: [Word]) { if words.map(\.text) != ["publish"] { return nil } }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+  struct Publish: ClientRequest {
+    static var usages: [Usage] { [Usage("publish", [], "replaces episode 1 at the origin")] }
+    init?(words: [Word]) { if words.map(\.text) != ["publish"] { return nil } }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
   /// The origin, or an edge.
-  package struct Site: Node {
-    package enum Message: NamedKinds {
+  struct Site: Node {
+    enum Message: NamedKinds {
       /// Names the version that the edge has, or 0.
       case fetch(Copy)
       case video(Copy)
       /// The edge's copy is still good. This answer is so short that it does not wait for the line.
       case unchanged(Copy)
       case purge(below: Int)
-      package static var kinds: [String] { ["fetch", "video", "unchanged", "purge"] }
-      package var kind: Int {
+      static var kinds: [String] { ["fetch", "video", "unchanged", "purge"] }
+      var kind: Int {
         switch self {
         case .fetch: 0
         case .video: 1
@@ -123,14 +123,14 @@ extension CDN {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case film, episode, tick, sent }
+    enum Timer: String, CaseIterable, NamedKinds { case film, episode, tick, sent }
     private struct Viewer: Sendable { let video: Video, since: Instant, sharesFetch: Bool }
 
     let isOrigin: Bool
     private let nodes: [NodeID]
     private var settings: CDN
     /// Of the origin: when each version of episode 1 was replaced.
-    package private(set) var disk: [Instant]
+    private(set) var disk: [Instant]
     private var line = Deque<(copy: Copy, edge: NodeID)>()
 
     private var cache = LRUCache()
@@ -150,8 +150,8 @@ extension CDN {
       self.settings = settings
       cache.trim(to: settings.cache)
     }
-    package mutating func keepMeasures(of last: Site) { audience = last.audience }
-    package static let fields: [NodeField<Site>] = [
+    mutating func keepMeasures(of last: Site) { audience = last.audience }
+    static let fields: [NodeField<Site>] = [
       NodeField("wait", .time, "of an edge: the median wait of its last 20 viewers") {
         $0.audience.medianWait
       },
@@ -167,15 +167,15 @@ extension CDN {
         ($0.isOrigin ? $0.version(of: .pilot) : $0.shown).map(Value.int) ?? .none
       },
     ]
-    package var badge: Badge { Badge(tone: line.count > 10 || waiting.count > 10 ? .waiting : .plain) }
+    var badge: Badge { Badge(tone: line.count > 10 || waiting.count > 10 ? .waiting : .plain) }
     private func ofEdge(_ count: Int) -> Value { isOrigin ? .none : .int(count) }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       guard !isOrigin else { return }
       awaitViewer(.film, perSecond: 8, &io)
       io.setTimer(.tick, after: .milliseconds(200))
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .film:
         admit(viewerOf: .film(&io.random), &io)
@@ -189,7 +189,7 @@ extension CDN {
         if !line.isEmpty { transmit(&io) }
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .fetch(let copy): answer(copy, of: sender, &io)
       case .video(let copy): take(copy, at: io.monotonic)
@@ -208,7 +208,7 @@ extension CDN {
     // MARK: The origin
 
     private func version(of video: Video) -> Int { video == .pilot ? disk.count + 1 : 1 }
-    package mutating func serve(_ request: Publish, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Publish, call: CallID, _ io: inout Effects<Self>) {
       guard isOrigin else { return io.reply(.none, to: call, .refused) }
       disk.append(io.monotonic)
       if settings.purges { io.broadcast(.purge(below: version(of: .pilot)), to: Array(nodes.dropFirst())) }

@@ -27,11 +27,11 @@ extension CDN {
     }
   }
 
-  package struct Copy: Sendable, CustomStringConvertible {
+  struct Copy: Sendable, CustomStringConvertible {
     let video: Video, version: Int
     /// When the edge asked for it. Its age counts from then, because the answer may have been long under way.
     let asked: Instant
-    package var description: String { video.name }
+    var description: String { video.name }
   }
 
   /// A cache that makes room by dropping what was least recently used.

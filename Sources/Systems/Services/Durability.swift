@@ -17,13 +17,13 @@ import Engine
 /// one by one, and some are lost together.
 /// Left out: disks that hold more than one copy, copies that are damaged without notice, and people who
 /// delete photos by mistake.
-package struct Durability: System {
-  package var copies = 3
-  package var needed = 1
-  package var buildings = 3
-  package var afr = 2
-  package var repair = Duration.seconds(6 * 3_600)
-  package var fire = 10_000
+struct Durability: System {
+  var copies = 3
+  var needed = 1
+  var buildings = 3
+  var afr = 2
+  var repair = Duration.seconds(6 * 3_600)
+  var fire = 10_000
 
   /// A year and a week of the model, in microseconds of a run.
   static let year: Int64 = 12_000_000, week: Int64 = 230_000
@@ -31,8 +31,8 @@ package struct Durability: System {
   private static let month: Int64 = 2_629_800
   static let photos = KeySet(0..<160)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "durability", version: 1, title: "Photos that must not get lost",
     summary: "Disks break and buildings burn while copies are made anew. A second is a month.",
     sources: [
@@ -42,8 +42,8 @@ package struct Durability: System {
     leftOut: "disks with more than one copy, damage that nobody notices, and photos deleted by mistake",
     shape: .row, nodes: ["users", "north", "east", "south"])
   /// About four minutes of the model.
-  package static let latency = Duration.microseconds(100)
-  package static let parameters: [Parameter<Durability>] = [
+  static let latency = Duration.microseconds(100)
+  static let parameters: [Parameter<Durability>] = [
     .count("copies", \.copies, 1...9, "how many copies of a photo there are"),
     .count(
       "needed", \.needed, 1...6, "how many copies give the photo back; 5: each has a fifth of its size"),
@@ -54,7 +54,7 @@ package struct Durability: System {
     .count("afr", \.afr, 1...1_000, "how many of 100 disks break in a year (annual failure rate)"),
     .count("fire", \.fire, 0...1_000_000, "a building burns once in so many years; 0: never"),
   ]
-  package static let metrics: [Metric<Durability>] = [
+  static let metrics: [Metric<Durability>] = [
     Metric("lost", .int, "how many of the 160 photos are lost for ever", god: true) { run in
       .int(photos.count - run.copies.whole.count)
     },
@@ -68,7 +68,7 @@ package struct Durability: System {
       .number(Double($0.system.copies) / Double($0.system.needed))
     },
   ]
-  package static let tables: [Table<Durability>] = [
+  static let tables: [Table<Durability>] = [
     Table(
       "odds", "the nines that other numbers of copies would give",
       [
@@ -95,7 +95,7 @@ package struct Durability: System {
       }
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Site>("no photo is lost") { sites in
       let buildings = sites.filter(\.isInUse)
       // The disks of a building without power have their copies, too.
@@ -103,25 +103,25 @@ package struct Durability: System {
       return buildings.dropFirst().reduce(into: first.disk) { $0.formUnion($1.disk) }.whole == photos
     }
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Site>("users can read all photos") { sites in
       sites.allSatisfy { $0.reads.map { $0 == photos.count } ?? true }
     },
     Invariant<Site>("each lost copy is made anew in time") { sites in sites.allSatisfy { !$0.isLate } },
   ]
-  package var recovery: Duration { Self.settling + .microseconds(repairTime) }
+  var recovery: Duration { Self.settling + .microseconds(repairTime) }
   /// In microseconds of a run.
   fileprivate var repairTime: Int64 { repair.inMicroseconds / Self.month }
   /// A thousand runs keep about a million photos for a year.
-  package var unmetAssumption: String? {
+  var unmetAssumption: String? {
     let nines = Odds(of: self, buildings: buildings).nines
     return nines < 7 ? "a photo has only \(nines) nines, so some runs lose one" : nil
   }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Store>) -> Site {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Store>) -> Site {
     Site(id: id, nodes: nodes, self, power)
   }
-  package func adjust(_ node: inout Site) { node.adjust(self) }
+  func adjust(_ node: inout Site) { node.adjust(self) }
 }
 
 extension Simulation<Durability> {
@@ -140,7 +140,7 @@ extension Simulation<Durability> {
 
 extension Durability {
   /// Copies of photos: on the disks of a building, or in a message.
-  package struct Store: Sendable, Readable {
+  struct Store: Sendable, Readable {
     /// How the photos were stored. Copies of another kind are of no use.
     private let copies: Int, needed: Int, buildings: Int
     /// For each copy, the photos that have it here.
@@ -186,30 +186,30 @@ extension Durability {
       return part
     }
     /// People read how many there are.
-    package var fields: [Field] { [Field(name: "count", value: .int(count))] }
+    var fields: [Field] { [Field(name: "count", value: .int(count))] }
   }
 
   /// The users, or a building with its disks.
-  package struct Site: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Site: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       case fetch(KeySet), photos(Store)
-      package static var kinds: [String] { ["fetch", "photos"] }
-      package var kind: Int {
+      static var kinds: [String] { ["fetch", "photos"] }
+      var kind: Int {
         switch self {
         case .fetch: 0
         case .photos: 1
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case week, damage, repair }
+    enum Timer: String, CaseIterable, NamedKinds { case week, damage, repair }
     /// Copies that were lost at the same time.
     private struct Loss: Sendable { let time: Int64, copies: Store }
 
     private let id: NodeID, nodes: [NodeID]
     fileprivate private(set) var settings: Durability
     fileprivate private(set) var odds: Odds
-    package private(set) var disk: Store
+    private(set) var disk: Store
     /// Copies from other buildings, for the photos that have to be made anew here. With users: all that came
     /// this week; nil if they have not asked.
     private var fetched: Store?
@@ -246,7 +246,7 @@ extension Durability {
     /// Whether a copy is missing for much longer than a repair takes.
     fileprivate var isLate: Bool { !overdue.isEmpty && waiting + 1_000_000 < now }
 
-    package static let fields: [NodeField<Site>] = [
+    static let fields: [NodeField<Site>] = [
       NodeField("disks", .int, "of a building: how many of its disks have their copy") {
         $0.isInUse ? .int($0.disk.count) : .none
       },
@@ -257,7 +257,7 @@ extension Durability {
         $0.reads.map(Value.int) ?? .none
       },
     ]
-    package var badge: Badge { Badge(isUsers ? years : isInUse ? "" : "OFF") }
+    var badge: Badge { Badge(isUsers ? years : isInUse ? "" : "OFF") }
     private var missingCopies: Int { losses.reduce(overdue.count) { $0 + $1.copies.count } }
     /// The time of the model: `2.5 y`.
     private var years: String {
@@ -265,14 +265,14 @@ extension Durability {
       return tenths < 100 ? "\(tenths / 10).\(tenths % 10) y" : tenths < 10_000 ? "\(tenths / 10) y" : ""
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       var missing = own
       missing.subtract(disk)
       lose(missing, &io)
       goOn(&io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch timer {
       case .week:
@@ -295,7 +295,7 @@ extension Durability {
       io.setTimer(.week, after: .microseconds(Durability.week))
       awaitDamage(&io)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch message {
       case .fetch(let photos):

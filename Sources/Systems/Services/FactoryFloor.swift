@@ -11,20 +11,20 @@ import Engine
 /// Source: Kleppmann, Designing Data-Intensive Applications, 2017, chapter 4, for formats that change;
 /// Satyanarayanan, The Emergence of Edge Computing, IEEE Computer 50(1), 2017.
 /// Left out: radio, an alarm for a sensor that is silent, and putting the fire out.
-package struct FactoryFloor: System {
-  package enum Formats: String, CaseIterable, Sendable { case v1, v2, both }
-  package enum Rule: String, CaseIterable, Sendable { case cloud, edge }
-  package var reads = Formats.both
-  package var isTolerant = true
-  package var sendsBattery = true
-  package var sendsFahrenheit = false
-  package var rule = Rule.edge
-  package var buffer = 600
-  package var resends = true
-  package var fireAt = Duration.seconds(10)
+struct FactoryFloor: System {
+  enum Formats: String, CaseIterable, Sendable { case v1, v2, both }
+  enum Rule: String, CaseIterable, Sendable { case cloud, edge }
+  var reads = Formats.both
+  var isTolerant = true
+  var sendsBattery = true
+  var sendsFahrenheit = false
+  var rule = Rule.edge
+  var buffer = 600
+  var resends = true
+  var fireAt = Duration.seconds(10)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "factory", version: 1, title: "Three ovens and a siren",
     summary: "Old and new sensors report through a gateway to the cloud. The first oven will catch fire.",
     sources: [
@@ -33,8 +33,8 @@ package struct FactoryFloor: System {
     ],
     leftOut: "radio, an alarm for a sensor that is silent, and putting the fire out",
     shape: .tiers, nodes: ["s1", "s2", "s3", "gw", "cloud"], examples: ["upgrade"])
-  package static let latency = Duration.milliseconds(60)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.milliseconds(60)
+  static let parameters: [Parameter<Self>] = [
     .choice("reads", \.reads, "which formats the gateway can read"),
     .flag("tolerant", \.isTolerant, "whether the gateway skips unknown fields"),
     .flag("battery", \.sendsBattery, "whether v2 sensors add a field bat"),
@@ -44,7 +44,7 @@ package struct FactoryFloor: System {
     .flag("resend", \.resends, "whether it keeps them until the cloud has them"),
     .time("fire_at", \.fireAt, .zero...(.seconds(3_600)), "when the first oven catches fire; 0s for never"),
   ]
-  package static let metrics: [Metric<Self>] = [
+  static let metrics: [Metric<Self>] = [
     Metric("siren", .bool, "whether the siren sounds") { .bool($0.gateway?.sirenSince != nil) },
     Metric("alarm_delay", .time, "how long the oven has burnt without the siren", god: true) { run in
       guard let fire = run.system.fire else { return .time(.zero) }
@@ -55,7 +55,7 @@ package struct FactoryFloor: System {
       .int(run.replicas.count { $0.process?.isInstalling == true })
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Device>("the gateway can read every frame") { $0.allSatisfy { $0.disk.rejected == 0 } },
     Invariant<Device>("the siren sounds only for a fire") { devices in
       hotFrames(devices) != 0 || devices.allSatisfy { $0.disk.sirenSince == nil }
@@ -65,7 +65,7 @@ package struct FactoryFloor: System {
       return devices.allSatisfy { $0.disk.missing <= gateway.disk.dropped }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Device>("a fire that was measured five times has set off the siren") { devices in
       (hotFrames(devices) ?? 0) < 5 || devices.contains { $0.disk.sirenSince != nil }
     },
@@ -74,11 +74,11 @@ package struct FactoryFloor: System {
     },
   ]
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Device.Disk>) -> Device {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Device.Disk>) -> Device {
     if case .restart(let disk) = power { return Device(id, nodes, self, disk) }
     return Device(id, nodes, self, Device.Disk())
   }
-  package func adjust(_ node: inout Device) { node.settings = self }
+  func adjust(_ node: inout Device) { node.settings = self }
 
   private var fire: Instant? { fireAt == .zero ? nil : Instant.zero + fireAt }
   /// How often the first sensor has measured a fire; nil while it is down.
@@ -113,29 +113,29 @@ extension Simulation<FactoryFloor> {
 }
 
 extension FactoryFloor {
-  package struct Upgrade: ClientRequest {
-    package static var usages: [Usage] {
+  struct Upgrade: ClientRequest {
+    static var usages: [Usage] {
       [Usage("upgrade", [], "installs version 2 on a sensor, which is silent for 1 s")]
     }
-    package init?(words: [Word]) { if words.map(\.text) != ["upgrade"] { return nil } }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    init?(words: [Word]) { if words.map(\.text) != ["upgrade"] { return nil } }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
-  package struct Reading: Sendable, CustomStringConvertible {
+  struct Reading: Sendable, CustomStringConvertible {
     /// The gateway numbers its readings from 1, so that the cloud can tell repeats and gaps.
     let number: Int
     let oven: Int, degrees: Int
     var isHot: Bool { degrees > 300 }
-    package var description: String { String(degrees) }
+    var description: String { String(degrees) }
   }
 
-  package struct Device: Node {
+  struct Device: Node {
     enum Role { case sensor, gateway, cloud }
-    package enum Message: NamedKinds {
+    enum Message: NamedKinds {
       case frame(String), upload([Reading]), stored(through: Int), alarm
-      package static var kinds: [String] { ["frame", "upload", "stored", "alarm"] }
-      package var kind: Int {
+      static var kinds: [String] { ["frame", "upload", "stored", "alarm"] }
+      var kind: Int {
         switch self {
         case .frame: 0
         case .upload: 1
@@ -144,8 +144,8 @@ extension FactoryFloor {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case measure, installed }
-    package struct Disk: Sendable {
+    enum Timer: String, CaseIterable, NamedKinds { case measure, installed }
+    struct Disk: Sendable {
       /// Of a sensor.
       var version = 1, hotFrames = 0
       /// Of the gateway.
@@ -159,7 +159,7 @@ extension FactoryFloor {
     let id: NodeID, role: Role
     private let nodes: [NodeID]
     fileprivate var settings: FactoryFloor
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     fileprivate private(set) var isInstalling = false
     private var frame: String?, isBurning = false
     private var ovens: [Int?]
@@ -170,7 +170,7 @@ extension FactoryFloor {
       role = id == nodes.last ? .cloud : id.index == nodes.count - 2 ? .gateway : .sensor
       ovens = nodes.dropLast(2).map { _ in nil }
     }
-    package static let fields: [NodeField<Device>] = [
+    static let fields: [NodeField<Device>] = [
       NodeField("sends", .text, "of a sensor: its last frame") { $0.frame.map(Value.text) ?? .none },
       NodeField("ovens", .text, "of the gateway and the cloud: the last temperature of each oven") {
         $0.role == .sensor ? .none : .text($0.ovenTexts.joined(separator: " "))
@@ -186,7 +186,7 @@ extension FactoryFloor {
       },
       NodeField("version", .int, "of a sensor: its format") { $0.number($0.disk.version, of: .sensor) },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isAlarming = isBurning || disk.sirenSince != nil
       return Badge(badgeText, tone: isAlarming ? .bad : isInstalling ? .waiting : .plain)
     }
@@ -202,16 +202,16 @@ extension FactoryFloor {
 
     // MARK: A sensor
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if role == .sensor { io.setTimer(.measure, after: .milliseconds(100 + id.index % 3 * 100)) }
     }
-    package mutating func serve(_ request: Upgrade, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Upgrade, call: CallID, _ io: inout Effects<Self>) {
       io.reply(.none, to: call, role == .sensor ? .ok : .refused)
       guard role == .sensor, disk.version == 1, !isInstalling else { return }
       (isInstalling, frame) = (true, nil)
       io.setTimer(.installed, after: .seconds(1))
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .installed:
         (isInstalling, disk.version) = (false, 2)
@@ -232,7 +232,7 @@ extension FactoryFloor {
 
     // MARK: The gateway and the cloud
 
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .frame(let text): read(text, from: sender, &io)
       case .upload(let readings): store(readings, from: sender, &io)

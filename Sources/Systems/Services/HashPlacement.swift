@@ -14,13 +14,13 @@ import Engine
 /// Source: Karger et al., STOC 1997, for the ring; DeCandia et al., SOSP 2007, section 4.2, for the virtual
 /// nodes, and for servers that get more of them because they can do more.
 /// Left out: copies of the keys, writes while a key moves, and keys that are wanted more often than others.
-package struct HashPlacement: System {
-  package enum Placement: String, CaseIterable, Sendable { case mod, ring }
-  package var placement = Placement.ring
-  package var virtualNodes = 100
-  package var batch = 10
-  package var confirm = true
-  package var patience = Duration.milliseconds(500)
+struct HashPlacement: System {
+  enum Placement: String, CaseIterable, Sendable { case mod, ring }
+  var placement = Placement.ring
+  var virtualNodes = 100
+  var batch = 10
+  var confirm = true
+  var patience = Duration.milliseconds(500)
 
   /// The places of the keys on the ring. Their names are the numbers from 1 on.
   static let places = (1...1_000).map { HashRing.place(of: "\($0)") }
@@ -31,8 +31,8 @@ package struct HashPlacement: System {
   /// How many of the servers are on the list from the start: the first ones.
   static let founders = 4
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "hash-placement", version: 1, title: "Where does it lie?",
     summary: "Four servers share a thousand keys; others join, some leave, and keys move.",
     sources: [
@@ -42,8 +42,8 @@ package struct HashPlacement: System {
     leftOut: "copies of the keys, writes while a key moves, and keys that are wanted more than others",
     shape: .ring, nodes: ["A", "B", "C", "D", "E", "F"], clients: [Client(name: "admin", near: "A")],
     examples: ["join E", "leave B", "weigh E 2", "find 17"], strip: "ring")
-  package static let latency = Duration.milliseconds(50)
-  package static let parameters: [Parameter<HashPlacement>] = [
+  static let latency = Duration.milliseconds(50)
+  static let parameters: [Parameter<HashPlacement>] = [
     .choice("placement", \.placement, "where a key lies: by hash modulo servers, or a ring"),
     .count("virtual_nodes", \.virtualNodes, 1...200, "how many places on the ring a server has"),
     .count("batch", \.batch, 1...100, "how many keys move in one message"),
@@ -52,7 +52,7 @@ package struct HashPlacement: System {
       "patience", \.patience, .milliseconds(10)...(.seconds(10)),
       "how long a server waits for a confirmation before it sends keys again"),
   ]
-  package static let metrics: [Metric<HashPlacement>] = [
+  static let metrics: [Metric<HashPlacement>] = [
     Metric("moved", .percent, "the keys that have moved since the last change of the list") { run in
       share(of: run.arrivals.reduce(into: KeySet()) { $0.formUnion($1.keys) }.count)
     },
@@ -66,7 +66,7 @@ package struct HashPlacement: System {
     },
   ]
   private static func share(of count: Int) -> Value { .percent(ppm: count * 1_000_000 / places.count) }
-  package static let tables: [Table<HashPlacement>] = [
+  static let tables: [Table<HashPlacement>] = [
     Table(
       "moves", "who has got keys from whom since the last change of the list",
       [
@@ -77,7 +77,7 @@ package struct HashPlacement: System {
       run.arrivals.map { [.node($0.from), .node($0.to), .int($0.keys.count)] }
     }
   ]
-  package static let series = [
+  static let series = [
     Series<HashPlacement>(
       "arrived", "keys that have arrived at another server", unit: .perSecond, chart: "Keys on the move"
     ) { run in
@@ -87,14 +87,14 @@ package struct HashPlacement: System {
       }
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("each key is on a disk") { servers in
       // A server that is down has the missing ones, unless all run.
       servers.count < (servers.first?.nodes.count ?? 1)
         || servers.reduce(into: KeySet()) { $0.formUnion($1.disk.keys) }.count == places.count
     }
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Server>("all servers have the same list") { servers in
       servers.allSatisfy { $0.disk.list == servers[0].disk.list }
     },
@@ -103,17 +103,17 @@ package struct HashPlacement: System {
     },
   ]
   /// A server may have to give away all keys.
-  package var recovery: Duration { Self.settling + .milliseconds(200) * (Self.places.count / batch) }
+  var recovery: Duration { Self.settling + .milliseconds(200) * (Self.places.count / batch) }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     Server(id: id, nodes: nodes, settings: self, power)
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
+  func adjust(_ node: inout Server) { node.settings = self }
 }
 
 /// Which servers there are, as one of them knows it. Two lists can be joined: for each server, the later
 /// change counts.
-package struct ServerList: Equatable, Sendable, Readable {
+struct ServerList: Equatable, Sendable, Readable {
   private struct Entry: Equatable, Sendable { var changes = 0, weight: Int }
   private var entries: [Entry]
 
@@ -136,7 +136,7 @@ package struct ServerList: Equatable, Sendable, Readable {
     }
     return joined
   }
-  package var fields: [Field] { [Field(name: "servers", value: .list(servers.map(Value.node)))] }
+  var fields: [Field] { [Field(name: "servers", value: .list(servers.map(Value.node)))] }
 }
 
 /// Where all keys belong. Whoever has the same list and the same rule gets the same map, without asking.
@@ -162,12 +162,12 @@ private struct KeyMap: Sendable {
 }
 
 extension HashPlacement {
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     /// Puts a server on the list with this weight; 0 takes it off.
     case change(server: String, weight: Int)
     case find(key: String)
 
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("join", ["SERVER"], "puts a server on the list"),
         Usage("leave", ["SERVER"], "takes a server off the list"),
@@ -175,7 +175,7 @@ extension HashPlacement {
         Usage("find", ["KEY"], "answers with the server where a key belongs"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("join", 2): self = .change(server: words[1].text, weight: 1)
       case ("leave", 2): self = .change(server: words[1].text, weight: 0)
@@ -186,18 +186,18 @@ extension HashPlacement {
       default: return nil
       }
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
-  package struct Server: Node {
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    enum Message: NamedKinds {
       case list(ServerList), noted(ServerList)
       case keys(KeySet, batch: Int, ServerList)
       case stored(batch: Int)
-      package static var kinds: [String] { ["list", "noted", "keys", "stored"] }
-      package var kind: Int {
+      static var kinds: [String] { ["list", "noted", "keys", "stored"] }
+      var kind: Int {
         switch self {
         case .list: 0
         case .noted: 1
@@ -206,15 +206,15 @@ extension HashPlacement {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case check, patience }
-    package struct Disk: Sendable, Readable {
-      package fileprivate(set) var keys = KeySet(), list: ServerList
+    enum Timer: String, CaseIterable, NamedKinds { case check, patience }
+    struct Disk: Sendable, Readable {
+      fileprivate(set) var keys = KeySet(), list: ServerList
       /// The number of the last keys that it sent. An old confirmation must not count for later keys.
       fileprivate var batch = 0
       /// The changes of the list that were asked for here, because a request can arrive twice.
       fileprivate var done: [Int] = []
       fileprivate init(list: ServerList) { self.list = list }
-      package var fields: [Field] { [Field(name: "keys", value: .int(keys.count))] + list.fields }
+      var fields: [Field] { [Field(name: "keys", value: .int(keys.count))] + list.fields }
     }
 
     let id: NodeID, nodes: [NodeID]
@@ -224,7 +224,7 @@ extension HashPlacement {
         if (new.placement, new.virtualNodes) != (old.placement, old.virtualNodes) { findHomes() }
       }
     }
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     private var homes: KeyMap
     /// The keys that it has sent last, while nobody has confirmed them.
     private var sent: KeySet?
@@ -244,14 +244,14 @@ extension HashPlacement {
       homes = KeyMap(of: disk.list, by: settings)
       if case .first = power { disk.keys = homes.keys(of: id) } else { uninformed = peers }
     }
-    package mutating func keepMeasures(of last: Server) {
+    mutating func keepMeasures(of last: Server) {
       (arrived, arrivedEachSecond) = (last.arrived, last.arrivedEachSecond)
     }
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     /// Its keys that belong to it.
     fileprivate var found: KeySet { disk.keys.intersection(homes.keys(of: id)) }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("keys", .int, "how many keys are on its disk") { .int($0.disk.keys.count) },
       NodeField("leaving", .int, "how many of them belong to other servers") { .int($0.leavingCount) },
       NodeField("weight", .int, "0: not on its list of servers; 2: there with double virtual nodes") {
@@ -261,7 +261,7 @@ extension HashPlacement {
         $0.disk.list[$0.id] == 0 || $0.settings.placement == .mod ? .none : .list($0.ringShares)
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       leavingCount > 0 ? Badge("GIVES", tone: .waiting) : Badge(disk.list[id] == 0 ? "OUT" : "")
     }
     private var leavingCount: Int { disk.keys.count - found.count }
@@ -274,8 +274,8 @@ extension HashPlacement {
       }
     }
 
-    package mutating func start(_ io: inout Effects<Self>) { check(&io) }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) { check(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .check: check(&io)
       case .patience:
@@ -289,7 +289,7 @@ extension HashPlacement {
       io.setTimer(.check, after: .seconds(1))
     }
 
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .list(let list):
         join(list)
@@ -313,7 +313,7 @@ extension HashPlacement {
 
     // MARK: The list
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .change(let server, let weight): change(server, to: weight, call, &io)
       case .find(let key):

@@ -14,28 +14,28 @@ import Engine
 /// Source: Dean and Ghemawat, MapReduce: Simplified Data Processing on Large Clusters, OSDI 2004, sections
 /// 3.1, 3.3 and 3.6. The second mistake is SPARK-23207.
 /// Left out: combiners, reduce tasks that fetch counts while map tasks still run, and sending the pages.
-package struct MapReduce: System {
-  package enum Output: String, CaseIterable, Sendable { case rename, append }
-  package enum Spread: String, CaseIterable, Sendable { case hash, clock }
-  package var backup = true
-  package var taskTime = Duration.seconds(2)
-  package var patience = Duration.seconds(2)
-  package var output = Output.rename
-  package var spread = Spread.hash
+struct MapReduce: System {
+  enum Output: String, CaseIterable, Sendable { case rename, append }
+  enum Spread: String, CaseIterable, Sendable { case hash, clock }
+  var backup = true
+  var taskTime = Duration.seconds(2)
+  var patience = Duration.seconds(2)
+  var output = Output.rename
+  var spread = Spread.hash
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "mapreduce", version: 1, title: "Many hands count words",
     summary: "A master shares out the work on an index of this course among six workers.",
     sources: ["Dean and Ghemawat, MapReduce: Simplified Data Processing on Large Clusters, OSDI 2004"],
     leftOut: "combiners, reduce tasks that fetch counts while map tasks still run, and sending the pages",
     shape: .tiers, nodes: ["w1", "w2", "w3", "w4", "w5", "w6", "master", "index"])
-  package static let latency = Duration.milliseconds(1)
+  static let latency = Duration.milliseconds(1)
   /// A task is as many steps of this length as its time has. So a worker that is ten times slower takes ten
   /// times as long for it.
-  package static let step = Duration.milliseconds(10)
-  package var service: Duration { Self.step }
-  package static let parameters: [Parameter<MapReduce>] = [
+  static let step = Duration.milliseconds(10)
+  var service: Duration { Self.step }
+  static let parameters: [Parameter<MapReduce>] = [
     .flag("backup", \.backup, "whether a free worker does a copy of a task that takes another one too long"),
     .time("task_time", \.taskTime, .milliseconds(100)...(.seconds(10)), "how long a task takes"),
     .time(
@@ -44,7 +44,7 @@ package struct MapReduce: System {
     .choice("output", \.output, "whether a finished part replaces an earlier one, or is added to the index"),
     .choice("spread", \.spread, "what decides which reduce task gets a word"),
   ]
-  package static let metrics: [Metric<MapReduce>] = [
+  static let metrics: [Metric<MapReduce>] = [
     Metric("job_time", .time, "how long it took until the index was complete; nil before that") {
       $0.index?.completed.map { .time($0 - .zero) } ?? .none
     },
@@ -54,7 +54,7 @@ package struct MapReduce: System {
       .bool($0.index?.isRight ?? false)
     },
   ]
-  package static let tables: [Table<MapReduce>] = [
+  static let tables: [Table<MapReduce>] = [
     Table(
       "tasks", "each time that a worker began a task, the earliest first",
       [
@@ -91,26 +91,26 @@ package struct MapReduce: System {
       return words.prefix(20).map { [.text($0.word), .int($0.count)] }
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Computer>("a complete index has the right counts") { computers in
       computers.allSatisfy { $0.disk.index.completed == nil || $0.disk.index.isRight }
     }
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Computer>("the index is complete") { computers in
       computers.contains { $0.disk.index.completed != nil }
     }
   ]
   /// All tasks may have to run again, one after the other on each worker.
-  package static let settling = Duration.seconds(40)
-  package var recovery: Duration { .seconds(10) + patience + taskTime * 14 }
+  static let settling = Duration.seconds(40)
+  var recovery: Duration { .seconds(10) + patience + taskTime * 14 }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Computer.Disk>) -> Computer {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Computer.Disk>) -> Computer {
     var disk = Computer.Disk()
     if case .restart(let last) = power { disk = last }
     return Computer(id: id, nodes: nodes, settings: self, disk: disk)
   }
-  package func adjust(_ node: inout Computer) { node.settings = self }
+  func adjust(_ node: inout Computer) { node.settings = self }
 }
 
 extension Simulation<MapReduce> {
@@ -129,9 +129,9 @@ extension Simulation<MapReduce> {
 
 extension MapReduce {
   /// One node: a worker, the master, or the file system that has the index. The last two are the last nodes.
-  package struct Computer: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Computer: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       case report(Report)
       /// What a worker has to do. For a reduce task, it says where the counts are.
       case run(Order)
@@ -141,8 +141,8 @@ extension MapReduce {
       /// Gives a finished part its name in the index.
       case rename(part: Int, Counts)
       case renamed(part: Int)
-      package static let kinds = ["report", "run", "fetch", "counts", "rename", "renamed"]
-      package var kind: Int {
+      static let kinds = ["report", "run", "fetch", "counts", "rename", "renamed"]
+      var kind: Int {
         switch self {
         case .report: 0
         case .run: 1
@@ -153,13 +153,13 @@ extension MapReduce {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case step }
+    enum Timer: String, CaseIterable, NamedKinds { case step }
     /// A worker has nothing here: whoever starts again deletes what it had, because others do these tasks.
-    package struct Disk: Sendable, Readable {
-      package fileprivate(set) var index = Index()
+    struct Disk: Sendable, Readable {
+      fileprivate(set) var index = Index()
       /// On the master: the reduce tasks that are done, and whether it has been switched on before.
       fileprivate var finished: [TaskID] = [], hasRun = false
-      package var fields: [Field] {
+      var fields: [Field] {
         [
           Field(name: "words", value: .int(index.counted)),
           Field(name: "finished", value: .list(finished.map { .text($0.description) })),
@@ -170,7 +170,7 @@ extension MapReduce {
 
     let id: NodeID, nodes: [NodeID]
     var settings: MapReduce
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     private var master: Master
     /// When the master begins to hand out tasks.
     private var opening = Instant.zero
@@ -191,7 +191,7 @@ extension MapReduce {
     private var indexID: NodeID { nodes[nodes.count - 1] }
     private var isWorker: Bool { id.index < nodes.count - 2 }
 
-    package static let fields: [NodeField<Computer>] = [
+    static let fields: [NodeField<Computer>] = [
       NodeField("task", .text, "of a worker: what it works on") { node in
         node.task.map { .text($0.description) } ?? .none
       },
@@ -202,20 +202,20 @@ extension MapReduce {
         $0.id == $0.indexID ? .int($0.disk.index.counted) : .none
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isIndex = id == indexID
       let text = isIndex && disk.index.completed != nil ? "DONE" : task?.description ?? ""
       return Badge(text, tone: isIndex ? .strong : .plain)
     }
-    package mutating func keepMeasures(of last: Computer) { log = last.log.map(\.afterCrash) }
+    mutating func keepMeasures(of last: Computer) { log = last.log.map(\.afterCrash) }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if isWorker { return report(&io) }
       // A new master first listens, so that it does not hand out again what is done.
       if disk.hasRun { opening = io.monotonic + .seconds(1) }
       disk.hasRun = true
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .report(let report):
         disk.finished += report.finished.filter { !$0.isMap && !disk.finished.contains($0) }
@@ -235,7 +235,7 @@ extension MapReduce {
       case .renamed(let part): if stage == .writing, task == TaskID.reduces[part] { finish(&io) }
       }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch stage {
       case .idle, .fetching: report(&io)
       case .working: work(&io)

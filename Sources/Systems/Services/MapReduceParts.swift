@@ -2,13 +2,13 @@ import Engine
 
 extension MapReduce {
   /// One of the map tasks m1 to m24, or of the reduce tasks r1 to r6.
-  package struct TaskID: Hashable, Sendable, CustomStringConvertible {
+  struct TaskID: Hashable, Sendable, CustomStringConvertible {
     let index: Int
     static let maps = (0..<24).map(TaskID.init), reduces = (24..<30).map(TaskID.init)
     var isMap: Bool { index < 24 }
     /// Which part of the index a reduce task makes, counted from 0.
     var part: Int { index - 24 }
-    package var description: String { isMap ? "m\(index + 1)" : "r\(part + 1)" }
+    var description: String { isMap ? "m\(index + 1)" : "r\(part + 1)" }
 
     /// The words of the pages of a map task. They are the same each time, so they are counted only once.
     var counts: [WordCount] { Self.counts[index] }
@@ -19,7 +19,7 @@ extension MapReduce {
   }
 
   /// What a worker says of itself.
-  package struct Report: Sendable, Readable {
+  struct Report: Sendable, Readable {
     /// What it works on; nil if it has nothing to do.
     var task: TaskID?
     /// Whether it cannot go on, because it does not have all counts yet.
@@ -28,7 +28,7 @@ extension MapReduce {
     var finished: [TaskID] = []
     /// How long the last of them took.
     var time: Duration?
-    package var fields: [Field] {
+    var fields: [Field] {
       [
         Field(name: "at", value: .text(task?.description ?? "nothing")),
         Field(name: "finished", value: .int(finished.count)),
@@ -37,18 +37,18 @@ extension MapReduce {
   }
 
   /// What a worker has to do.
-  package struct Order: Sendable, Readable {
+  struct Order: Sendable, Readable {
     let task: TaskID, isCopy: Bool
     /// Where the counts of each map task are; nil if nobody has them now.
     let places: [NodeID?]
-    package var fields: [Field] { [Field(name: isCopy ? "copy" : "task", value: .text("\(task)"))] }
+    var fields: [Field] { [Field(name: isCopy ? "copy" : "task", value: .text("\(task)"))] }
   }
 
   /// What some tasks have counted for one part of the index.
-  package struct Counts: Sendable, CustomStringConvertible {
+  struct Counts: Sendable, CustomStringConvertible {
     let lists: [(task: TaskID, counts: [WordCount])]
     init(_ lists: [(TaskID, [WordCount])]) { self.lists = lists }
-    package var description: String { "\(lists.reduce(0) { $0 + $1.counts.count }) words" }
+    var description: String { "\(lists.reduce(0) { $0 + $1.counts.count }) words" }
   }
 
   /// One attempt of a worker at a task.
@@ -150,20 +150,20 @@ extension MapReduce {
   }
 
   /// The result in a file system that outlives the workers: the counts of all words, in six parts.
-  package struct Index: Sendable {
+  struct Index: Sendable {
     private var parts: [[WordCount]?] = TaskID.reduces.map { _ in nil }
     /// When all parts were there for the first time.
-    package private(set) var completed: Instant?
+    private(set) var completed: Instant?
     /// How many words it has counted so far.
-    package private(set) var counted = 0
+    private(set) var counted = 0
     /// Whether it is complete, and all counts are right.
-    package private(set) var isRight = false
+    private(set) var isRight = false
 
     /// What somebody finds who counts the words of all pages alone.
     private static let right = WordCount.counts(in: CoursePages.all.map(\.text).joined(separator: " "))
     static let expected = right.reduce(0) { $0 + $1.count }
 
-    package var words: [WordCount] { WordCount.sum(parts.flatMap { $0 ?? [] }) }
+    var words: [WordCount] { WordCount.sum(parts.flatMap { $0 ?? [] }) }
     mutating func put(_ counts: [WordCount], as part: Int, _ output: Output, at now: Instant) {
       parts[part] = output == .append ? (parts[part] ?? []) + counts : counts
       let words = words

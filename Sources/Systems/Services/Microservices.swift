@@ -13,21 +13,21 @@ import Engine
 /// Source: Fox & Brewer, HotOS 1999: a service can answer fewer requests, or answer with less (yield and
 /// harvest). Ford et al., OSDI 2010: copies in one rack fail together.
 /// Left out: how visitors find another web server, and the load that retries add.
-package struct Microservices: System {
-  package enum Design: String, CaseIterable, Sendable { case monolith, services }
+struct Microservices: System {
+  enum Design: String, CaseIterable, Sendable { case monolith, services }
   /// The services, in the order of the nodes: first all copies of the first one.
-  package enum Service: Int, CaseIterable, Sendable { case db, web, recs }
+  enum Service: Int, CaseIterable, Sendable { case db, web, recs }
   /// What a visitor got.
-  package enum Outcome: String, CaseIterable, Sendable { case full, degraded, failed }
-  package var design = Design.services
-  package var retry = true
-  package var fallback = true
-  package var timeout = Duration.milliseconds(100)
+  enum Outcome: String, CaseIterable, Sendable { case full, degraded, failed }
+  var design = Design.services
+  var retry = true
+  var fallback = true
+  var timeout = Duration.milliseconds(100)
   /// The time between two visitors of one web server.
   static let interval = Duration.milliseconds(250)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "microservices", version: 1, title: "A page made of parts",
     summary: "Web servers ask a database and a recommender for each page; each part runs twice.",
     sources: [
@@ -36,7 +36,7 @@ package struct Microservices: System {
     ],
     leftOut: "how visitors find another web server, and the load that retries add",
     shape: .tiers, nodes: ["db1", "db2", "web1", "web2", "recs1", "recs2"], strip: "pages")
-  package static let parameters: [Parameter<Microservices>] = [
+  static let parameters: [Parameter<Microservices>] = [
     .flag("retry", \.retry, "whether a web server asks the next copy when one does not answer"),
     .flag(
       "fallback", \.fallback, "whether a page without recommendations has the popular list instead of failing"
@@ -46,13 +46,13 @@ package struct Microservices: System {
     .choice("design", \.design, "whether the parts are one program, or services on computers of their own"),
   ]
   private static let outcomes = Outcome.allCases.map(\.rawValue)
-  package static let metrics: [Metric<Microservices>] = [
+  static let metrics: [Metric<Microservices>] = [
     Metric("served", .percent, "the share of visitors who got a page, full or degraded") {
       $0.share(of: [.full, .degraded])
     },
     Metric("complete", .percent, "the share of visitors who got a full page") { $0.share(of: [.full]) },
   ]
-  package static let tables: [Table<Microservices>] = [
+  static let tables: [Table<Microservices>] = [
     Table(
       "requests", "every visit that is over",
       [
@@ -71,7 +71,7 @@ package struct Microservices: System {
       }
     }
   ]
-  package static let series: [Series<Microservices>] = [
+  static let series: [Series<Microservices>] = [
     Series("full", "visitors who got a full page", unit: .perSecond, chart: "Pages") {
       $0.eachSecond(.full)
     },
@@ -82,7 +82,7 @@ package struct Microservices: System {
       $0.eachSecond(.failed)
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Instance>("a page fails only without an answer of a db") { instances in
       instances.allSatisfy { !$0.hasWithheldPage }
     },
@@ -90,19 +90,19 @@ package struct Microservices: System {
       instances.allSatisfy { !$0.hasSparedCopy }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Instance>("visitors get full pages") { instances in
       instances.allSatisfy { $0.service != .web || $0.visits.last == .full }
     }
   ]
-  package static let progressProperties = [
+  static let progressProperties = [
     ProgressProperty<Instance>("a visitor gets a page", atLeastEvery: .seconds(1)) { instances in
       instances.reduce(0) { $0 + $1.visits.count(of: .full) + $1.visits.count(of: .degraded) }
     }
   ]
-  package static let survives = FaultKind.allCases.filter { ![.torn, .corrupt].contains($0) }
+  static let survives = FaultKind.allCases.filter { ![.torn, .corrupt].contains($0) }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Instance {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Instance {
     let each = max(1, nodes.count / Service.allCases.count)
     func copies(_ service: Service) -> [NodeID] {
       Array(nodes.dropFirst(service.rawValue * each).prefix(each))
@@ -111,7 +111,7 @@ package struct Microservices: System {
     let service = Service.allCases.first { copies($0).contains(id) }
     return Instance(service: service, dbs: copies(.db), recs: copies(.recs), settings: self)
   }
-  package func adjust(_ node: inout Instance) { node.settings = self }
+  func adjust(_ node: inout Instance) { node.settings = self }
 
   /// What became of the visitors of one web server.
   struct Visits: Sendable {
@@ -143,20 +143,20 @@ package struct Microservices: System {
   }
 
   /// One process: a copy of a service.
-  package struct Instance: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Instance: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       /// The number of the visit for whose page this is.
       case ask(Int), answer(Int)
-      package static var kinds: [String] { ["ask", "answer"] }
-      package var kind: Int { if case .ask = self { 0 } else { 1 } }
+      static var kinds: [String] { ["ask", "answer"] }
+      var kind: Int { if case .ask = self { 0 } else { 1 } }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case visit
       /// Nobody has answered yet for this part of the page.
       case timeout(Service, Int)
-      package static var kinds: [String] { ["visit", "timeout"] }
-      package var kind: Int { if case .visit = self { 0 } else { 1 } }
+      static var kinds: [String] { ["visit", "timeout"] }
+      var kind: Int { if case .visit = self { 0 } else { 1 } }
     }
     /// What is known of a part of a page.
     fileprivate enum Part: Sendable {
@@ -191,7 +191,7 @@ package struct Microservices: System {
       (self.service, self.dbs, self.recs, self.settings) = (service, dbs, recs, settings)
     }
 
-    package static let fields: [NodeField<Instance>] = [
+    static let fields: [NodeField<Instance>] = [
       NodeField(
         "pages", .list(.percent), "of a web server: how much of their pages its last visitors got, up to 24"
       ) { $0.service == .web ? $0.lastPages : .none },
@@ -202,7 +202,7 @@ package struct Microservices: System {
         $0.service == .web || $0.service == nil ? .none : .int($0.answers)
       },
     ]
-    package var badge: Badge { Badge(tone: service == .web && visits.last == .failed ? .bad : .plain) }
+    var badge: Badge { Badge(tone: service == .web && visits.last == .failed ? .bad : .plain) }
     private var lastPages: Value {
       let pages = visits.outcomes.suffix(30).compactMap(\.self).suffix(24)
       return pages.isEmpty ? .none : .list(pages.map { .percent(ppm: $0.completeness) })
@@ -213,15 +213,15 @@ package struct Microservices: System {
       for page in open { visits.end(page.number, .failed) }
       return visits
     }
-    package mutating func keepMeasures(of last: Instance) {
+    mutating func keepMeasures(of last: Instance) {
       visits = last.visitsAfterCrash
       (hasWithheldPage, hasSparedCopy) = (last.hasWithheldPage, last.hasSparedCopy)
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if service == .web { expectVisitor(&io) }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .visit:
         let interval = Microservices.interval.inMicroseconds
@@ -231,7 +231,7 @@ package struct Microservices: System {
       case .timeout(let service, let number): askNext(service, for: number, &io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ask(let number):
         answers += 1

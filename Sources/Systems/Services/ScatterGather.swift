@@ -16,20 +16,20 @@ import Engine
 /// Source: Barroso, Dean & Hölzle, IEEE Micro 23(2), 2003, for the way of a search; Dean & Barroso, CACM
 /// 56(2), 2013, for hedged requests and for answers that are good enough.
 /// Left out: a cache, and queues at the servers. So more requests make no server slower.
-package struct ScatterGather: System {
-  package var hedge = Duration.milliseconds(15)
-  package var deadline = Duration.milliseconds(500)
-  package var copies = 2
-  package var servers = 20
-  package var slowOnceIn = 20
-  package var dedupe = true
+struct ScatterGather: System {
+  var hedge = Duration.milliseconds(15)
+  var deadline = Duration.milliseconds(500)
+  var copies = 2
+  var servers = 20
+  var slowOnceIn = 20
+  var dedupe = true
 
   static let usualWork = Duration.milliseconds(10), slowWork = Duration.milliseconds(200)
   /// How long a client waits.
   static let patience = Duration.seconds(1)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "scatter-gather", version: 1, title: "A search on twenty servers",
     summary: "Each search asks all index servers, merges what they find, and shows the best five pages.",
     sources: [
@@ -42,8 +42,8 @@ package struct ScatterGather: System {
     shape: .tiers, nodes: (1...20).map { "n\($0)" } + ["lb", "front", "query", "merge", "rank"],
     clients: [Client(name: "user", near: "lb", timeout: patience)],
     examples: ["search slow server", "search lost order"])
-  package static let latency = Duration.milliseconds(4)
-  package static let parameters: [Parameter<ScatterGather>] = [
+  static let latency = Duration.milliseconds(4)
+  static let parameters: [Parameter<ScatterGather>] = [
     .time(
       "hedge", \.hedge, .zero...(.seconds(1)), "after how long merge asks another copy for a missing part"),
     .time(
@@ -54,7 +54,7 @@ package struct ScatterGather: System {
     .count("slow_once_in", \.slowOnceIn, 0...1_000, "one in so many answers takes 200 ms; 0: none"),
     .flag("dedupe", \.dedupe, "whether merge drops a second answer of a part"),
   ]
-  package static let metrics: [Metric<ScatterGather>] = [
+  static let metrics: [Metric<ScatterGather>] = [
     Metric("searches", .int, "how many searches the other numbers are about: the last 200 at most") {
       .int($0.log.count)
     },
@@ -66,7 +66,7 @@ package struct ScatterGather: System {
       $0.log.extraLoad
     },
   ]
-  package static let tables: [Table<ScatterGather>] = [
+  static let tables: [Table<ScatterGather>] = [
     Table(
       "latencies", "how long the last 200 searches took",
       [
@@ -84,7 +84,7 @@ package struct ScatterGather: System {
       (run.front?.last?.pages ?? []).map { [.text("\($0)"), .node($0.server)] }
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Computer>("no page is shown twice") { computers in
       computers.allSatisfy { $0.front?.last?.hasDouble != true }
     },
@@ -92,7 +92,7 @@ package struct ScatterGather: System {
       computers.allSatisfy { $0.front?.last?.seemsComplete != true || $0.front?.last?.isComplete == true }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Computer>("no search is open") { computers in computers.allSatisfy { $0.open == 0 } }
   ]
 
@@ -110,10 +110,10 @@ package struct ScatterGather: System {
   /// How many parts there are: one for each index server in use.
   func parts(in nodes: [NodeID]) -> Int { min(servers, max(0, Role.balancer.index(among: nodes.count))) }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Computer {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Computer {
     Computer(id, nodes, self)
   }
-  package func adjust(_ node: inout Computer) { node.settings = self }
+  func adjust(_ node: inout Computer) { node.settings = self }
 }
 
 extension Simulation<ScatterGather> {
@@ -126,23 +126,23 @@ extension Simulation<ScatterGather> {
 }
 
 extension ScatterGather {
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case search([String])
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [Usage("search", ["WORD", "[WORD...]"], "answers with the five pages that fit these words best")]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       guard words.first?.text == "search", words.count > 1 else { return nil }
       self = .search(words.dropFirst().map(\.text))
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
   /// One node: an index server, or one of the five others.
-  package struct Computer: Node {
-    package enum Message: NamedKinds {
+  struct Computer: Node {
+    enum Message: NamedKinds {
       /// On the way to the query processor.
       case pass(Search)
       /// The number is that of a part.
@@ -152,8 +152,8 @@ extension ScatterGather {
       case found(Int, Search, [Hit])
       case merged(Findings)
       case ranked(Findings)
-      package static var kinds: [String] { ["pass", "ask", "gather", "found", "merged", "ranked"] }
-      package var kind: Int {
+      static var kinds: [String] { ["pass", "ask", "gather", "found", "merged", "ranked"] }
+      var kind: Int {
         switch self {
         case .pass: 0
         case .ask: 1
@@ -165,10 +165,10 @@ extension ScatterGather {
       }
     }
     /// The numbers are those of searches, and of the jobs of an index server.
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case done(Int), hedge(Int), deadline(Int), patience(Int)
-      package static var kinds: [String] { ["done", "hedge", "deadline", "patience"] }
-      package var kind: Int {
+      static var kinds: [String] { ["done", "hedge", "deadline", "patience"] }
+      var kind: Int {
         switch self {
         case .done: 0
         case .hedge: 1
@@ -203,12 +203,12 @@ extension ScatterGather {
         return (part, InvertedIndex(of: pages), Array(pages).count)
       }
     }
-    package mutating func keepMeasures(of last: Computer) {
+    mutating func keepMeasures(of last: Computer) {
       if let last = last.front { front?.keepMeasures(of: last) }
     }
 
     var open: Int { jobs.count + gathered.count + (front?.open.count ?? 0) }
-    package static let fields: [NodeField<Computer>] = [
+    static let fields: [NodeField<Computer>] = [
       NodeField("pages", .int, "of an index server: how many pages it has") {
         $0.role == nil ? .int($0.pageCount) : .none
       },
@@ -217,7 +217,7 @@ extension ScatterGather {
         $0.role == .aggregator ? .list($0.missing.map(Value.node)) : .none
       },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isUsed = role != nil || !index.isEmpty, isSlow = jobs.contains(where: \.isSlow)
       let text = !isUsed ? "OFF" : isSlow ? "SLOW" : !jobs.isEmpty ? "BUSY" : gathered.isEmpty ? "" : "WAITS"
       return Badge(text, tone: isSlow ? .bad : jobs.isEmpty && gathered.isEmpty ? .plain : .waiting)
@@ -227,12 +227,12 @@ extension ScatterGather {
       (gathered.first?.missing ?? []).compactMap { settings.holders(of: $0, in: nodes).first }
     }
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard case .search(let words) = request else { return }
       let search = Search(call: call, words: words)
       if role == .frontEnd { begin(search, &io) } else { send(.pass(search), to: .frontEnd, &io) }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .pass(let search): if role == .frontEnd { begin(search, &io) } else { scatter(search, &io) }
       case .ask(let part, let search): work(search, part, &io)
@@ -242,7 +242,7 @@ extension ScatterGather {
       case .ranked(let findings): answer(findings, &io)
       }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .done(let number): finish(job: number, &io)
       case .hedge(let number): askAgain(number, &io)

@@ -1,23 +1,23 @@
 import Engine
 
 extension ScatterGather {
-  package struct Search: Sendable, CustomStringConvertible {
+  struct Search: Sendable, CustomStringConvertible {
     let call: CallID
     var words: [String]
     var number: Int { call.number }
-    package var description: String { words.joined(separator: " ") }
+    var description: String { words.joined(separator: " ") }
   }
   /// A page on which a word of the search stands.
-  package struct Hit: Sendable, CustomStringConvertible {
+  struct Hit: Sendable, CustomStringConvertible {
     let page: Int, server: NodeID
     /// How often each word of the search stands there.
     let counts: [Int]
     fileprivate(set) var score = 0.0
-    package var description: String { CoursePages.all[page].title }
+    var description: String { CoursePages.all[page].title }
   }
 
   /// What is known of a search: first at the aggregator, then at the ranker, and in the end at the front end.
-  package struct Findings: Sendable, Readable {
+  struct Findings: Sendable, Readable {
     let search: Search
     private(set) var pages: [Hit] = []
     /// For each part, from the first on: whether an answer has come.
@@ -29,7 +29,7 @@ extension ScatterGather {
     init(_ search: Search, parts: Int) {
       (self.search, isSeen) = (search, Array(repeating: false, count: parts))
     }
-    package var fields: [Field] {
+    var fields: [Field] {
       [Field(name: "pages", value: .int(pages.count)), Field(name: "parts", value: .int(answers))]
     }
     var parts: Int { isSeen.count }

@@ -15,27 +15,27 @@ import Engine
 /// Source: Netflix's Eureka, with a tenth of its times (30 s, 90 s). Its threshold of 85 % is meant for
 /// hundreds of instances; of three, a single one would be too many to lose.
 /// Left out: copies of the registry, and a separate tool for deploys; here the registry directs them.
-package struct ServiceRegistry: System {
-  package var retries = 2
-  package var heartbeat = Duration.seconds(3)
-  package var refresh = Duration.seconds(3)
-  package var drain = Duration.seconds(4)
-  package var avoid = Duration.zero
-  package var version = 1
-  package var preserve = true
-  package var threshold = 60
+struct ServiceRegistry: System {
+  var retries = 2
+  var heartbeat = Duration.seconds(3)
+  var refresh = Duration.seconds(3)
+  var drain = Duration.seconds(4)
+  var avoid = Duration.zero
+  var version = 1
+  var preserve = true
+  var threshold = 60
   var lease: Duration { heartbeat * 3 }
   static let timeout = Duration.milliseconds(80), bootTime = Duration.seconds(2)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "service-registry", version: 1, title: "A list of who is running",
     summary: "A gateway finds three instances of a service through a registry that is always a little late.",
     sources: ["Netflix, Eureka at a Glance, 2012", "Netflix, Eureka: Server Self Preservation Mode"],
     leftOut: "copies of the registry, and a separate tool for deploys",
     shape: .tiers, nodes: ["gateway", "recs1", "recs2", "recs3", "registry"], strip: "pages")
-  package static let latency = Duration.milliseconds(20)
-  package static let parameters: [Parameter<ServiceRegistry>] = [
+  static let latency = Duration.milliseconds(20)
+  static let parameters: [Parameter<ServiceRegistry>] = [
     .time("heartbeat", \.heartbeat, periods, "how often an instance reports; three missed ones evict it"),
     .time("refresh", \.refresh, periods, "how often the gateway fetches the list"),
     .count("retries", \.retries, 0...5, "how many other instances the gateway asks if one is silent"),
@@ -47,7 +47,7 @@ package struct ServiceRegistry: System {
   ]
   private static let periods = Duration.milliseconds(200)...Duration.seconds(30)
   private static let waits = Duration.zero...Duration.seconds(40)
-  package static let metrics: [Metric<ServiceRegistry>] = [
+  static let metrics: [Metric<ServiceRegistry>] = [
     Metric("failed", .int, "how many visitors got an error from the gateway") {
       .int($0.gateway?.outcomes.failed ?? 0)
     },
@@ -66,7 +66,7 @@ package struct ServiceRegistry: System {
       .bool($0.replicas.last?.process?.registry?.isPreserving ?? false)
     },
   ]
-  package static let series: [Series<ServiceRegistry>] = [
+  static let series: [Series<ServiceRegistry>] = [
     Series("served", "visitors who got a page", unit: .perSecond, chart: "Visitors") {
       $0.gateway?.outcomes.servedEachSecond.series(until: $0.now) ?? []
     },
@@ -74,7 +74,7 @@ package struct ServiceRegistry: System {
       $0.gateway?.outcomes.failedEachSecond.series(until: $0.now) ?? []
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Party>("the registry never evicts a whole service") { parties in
       parties.allSatisfy { $0.registry?.hasEvictedAll != true }
     },
@@ -82,7 +82,7 @@ package struct ServiceRegistry: System {
       parties.allSatisfy { $0.gateway?.hasGivenUpEarly != true }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Party>("the gateway knows all instances, and visitors get pages") { parties in
       guard let gateway = parties.first?.gateway else { return true }
       let instances = parties.count { $0.instance != nil }
@@ -92,17 +92,17 @@ package struct ServiceRegistry: System {
       parties.allSatisfy { $0.instance == nil || $0.instance?.version == $0.settings.version }
     },
   ]
-  package static let settling = Duration.seconds(20)
-  package var recovery: Duration {
+  static let settling = Duration.seconds(20)
+  var recovery: Duration {
     let turn: Duration = drain + Self.bootTime + .seconds(1)
     let discovery: Duration = lease + refresh * 2 + .seconds(5)
     return version == 1 ? discovery : discovery + turn * 3
   }
-  package var unmetAssumption: String? {
+  var unmetAssumption: String? {
     retries > 0 ? nil : "without a retry, each visitor who is sent to a dead instance gets an error"
   }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
     var party = Party(settings: self), installed = 1, isFirst = false
     if case .restart(let kept) = power { installed = kept }
     if case .first = power { isFirst = true }
@@ -116,21 +116,21 @@ package struct ServiceRegistry: System {
     }
     return party
   }
-  package func adjust(_ node: inout Party) { node.settings = self }
+  func adjust(_ node: inout Party) { node.settings = self }
 
   /// What an instance says of itself. Only those that are up are listed.
-  package enum Status: String, Sendable { case up, draining, booting }
+  enum Status: String, Sendable { case up, draining, booting }
 
   /// One node: the first is the gateway, the last is the registry, and the others are instances.
-  package struct Party: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Party: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       /// The number is that of the visitor.
       case ask(Int), answer(Int)
       case heartbeat(Status, version: Int), ack(upgrade: Bool)
       case fetch, list([NodeID])
-      package static var kinds: [String] { ["ask", "answer", "heartbeat", "ack", "fetch", "list"] }
-      package var kind: Int {
+      static var kinds: [String] { ["ask", "answer", "heartbeat", "ack", "fetch", "list"] }
+      var kind: Int {
         switch self {
         case .ask: 0
         case .answer: 1
@@ -141,10 +141,10 @@ package struct ServiceRegistry: System {
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case visit, timeout(Int), refresh, heartbeat, deploy, sweep
-      package static var kinds: [String] { ["visit", "timeout", "refresh", "heartbeat", "deploy", "sweep"] }
-      package var kind: Int {
+      static var kinds: [String] { ["visit", "timeout", "refresh", "heartbeat", "deploy", "sweep"] }
+      var kind: Int {
         switch self {
         case .visit: 0
         case .timeout: 1
@@ -162,8 +162,8 @@ package struct ServiceRegistry: System {
     var registry: Registry?
 
     /// The version that is installed.
-    package var disk: Int { instance?.version ?? 1 }
-    package static let fields: [NodeField<Party>] = [
+    var disk: Int { instance?.version ?? 1 }
+    static let fields: [NodeField<Party>] = [
       NodeField("pages", .list(.percent), "of the gateway: whether its last 20 visitors got their pages") {
         $0.gateway?.outcomes.strip ?? .none
       },
@@ -180,7 +180,7 @@ package struct ServiceRegistry: System {
         "answers", .int, "of an instance: how many requests it has answered since it booted"
       ) { node in node.instance.map { Value.int($0.answers) } ?? .none },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       if registry?.isPreserving == true { return Badge("KEEP", tone: .waiting) }
       let text: String? = gateway?.badge ?? instance?.badge
       return Badge(text ?? "", tone: instance?.isServing == false ? .waiting : .plain)
@@ -188,16 +188,16 @@ package struct ServiceRegistry: System {
     private static func numbers(_ numbers: [Int]?) -> Value {
       numbers.map { Value.list($0.map(Value.int)) } ?? .none
     }
-    package mutating func keepMeasures(of last: Party) {
+    mutating func keepMeasures(of last: Party) {
       if let last = last.gateway { gateway?.keepMeasures(of: last) }
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       gateway?.start(&io)
       instance?.report(settings, &io)
       registry?.start(&io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .visit: gateway?.welcome(&io)
       case .timeout(let number): gateway?.miss(number, settings, &io)
@@ -207,7 +207,7 @@ package struct ServiceRegistry: System {
       case .sweep: registry?.sweep(settings, &io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ask(let number): instance?.answer(number, to: sender, &io)
       case .answer(let number): gateway?.finish(number, &io)

@@ -13,16 +13,16 @@ import Engine
 /// Source: fair queueing is that of Demers, Keshav & Shenker, SIGCOMM 1989. The turns are kept as in Goyal,
 /// Vin & Cheng, SIGCOMM 1996.
 /// Left out: the memory, disks and network that tenants share as well.
-package struct SharedPool: System {
-  package enum Policy: String, CaseIterable, Sendable { case fifo, fair, quota }
-  package var policy = Policy.fair
-  package var servers = 9
-  package var weight = 1
-  package var burst = 750
-  package var patience = Duration.seconds(15)
+struct SharedPool: System {
+  enum Policy: String, CaseIterable, Sendable { case fifo, fair, quota }
+  var policy = Policy.fair
+  var servers = 9
+  var weight = 1
+  var burst = 750
+  var patience = Duration.seconds(15)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "shared-pool", version: 1, title: "Three tenants and their servers",
     summary: "A shop, a writer of reports and a film studio share nine servers. A second is an hour.",
     sources: [
@@ -31,15 +31,15 @@ package struct SharedPool: System {
     ],
     leftOut: "the memory, disks and network that tenants share as well",
     shape: .row, nodes: ["shop", "reports", "films", "pool"])
-  package static let latency = Duration.microseconds(500)
-  package static let parameters: [Parameter<SharedPool>] = [
+  static let latency = Duration.microseconds(500)
+  static let parameters: [Parameter<SharedPool>] = [
     .choice("policy", \.policy, "who is next: the oldest request, each tenant in turn, or one with quota"),
     .count("servers", \.servers, 1...100, "how many servers there are; each costs a coin"),
     .count("weight", \.weight, 1...10, "with policy fair: how many turns the shop has for one of another"),
     .count("burst", \.burst, 0...10_000, "how many jobs films sends at noon"),
     .time("patience", \.patience, .seconds(1)...(.seconds(86_400)), "how long a tenant waits for an answer"),
   ]
-  package static let metrics: [Metric<SharedPool>] = [
+  static let metrics: [Metric<SharedPool>] = [
     Metric("shop_worst", .time, "the largest p99 that the shop has had") {
       .time(.microseconds($0.tenant(0)?.worst ?? 0))
     },
@@ -50,7 +50,7 @@ package struct SharedPool: System {
       .percent(ppm: $0.idlePPM)
     },
   ]
-  package static let series: [Series<SharedPool>] = [
+  static let series: [Series<SharedPool>] = [
     Series("shop", "answers to the shop", unit: .perSecond, chart: "Answers") { $0.answers(to: 0) },
     Series("reports", "answers to the reports", unit: .perSecond, chart: "Answers") { $0.answers(to: 1) },
     Series("films", "answers to the film studio", unit: .perSecond, chart: "Answers") { $0.answers(to: 2) },
@@ -58,7 +58,7 @@ package struct SharedPool: System {
       $0.tenant(0)?.users.latencies.series(until: $0.now) ?? []
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Party>("every request was answered, was given up, or still waits") { parties in
       parties.allSatisfy { party in party.tenant.map(\.isAccountedFor) ?? true }
     },
@@ -66,14 +66,14 @@ package struct SharedPool: System {
       parties.allSatisfy { party in party.pool.map { $0.working > 0 || $0.waiting == 0 } ?? true }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Party>("99 of 100 customers of the shop wait for less than a second") { parties in
       parties.allSatisfy { party in
         party.id.index > 0 || (party.tenant?.users.slowest).map { $0 < 1_000_000 } ?? true
       }
     }
   ]
-  package static let settling = Duration.seconds(30)
+  static let settling = Duration.seconds(30)
 
   /// The hour of the day, from 0 to 23.
   static func hour(at time: Int64) -> Int { Int((time / 1_000_000 + 8) % 24) }
@@ -88,14 +88,14 @@ package struct SharedPool: System {
     }
   }
   /// A request that was lost counts as slow only when its tenant gives up.
-  package var recovery: Duration { max(Self.settling, patience + .seconds(15)) }
+  var recovery: Duration { max(Self.settling, patience + .seconds(15)) }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
     var sent = 0
     if case .restart(let kept) = power { sent = kept }
     return Party(id, nodes, self, sent: sent)
   }
-  package func adjust(_ node: inout Party) { node.settings = self }
+  func adjust(_ node: inout Party) { node.settings = self }
 }
 
 extension Simulation<SharedPool> {
@@ -112,25 +112,25 @@ extension Simulation<SharedPool> {
 
 extension SharedPool {
   /// One node: a tenant, or the pool of servers, which is the last one.
-  package struct Party: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Party: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       /// The number is that of the tenant.
       case request(Int), answer(Int)
-      package static var kinds: [String] { ["request", "answer"] }
-      package var kind: Int {
+      static var kinds: [String] { ["request", "answer"] }
+      var kind: Int {
         switch self {
         case .request: 0
         case .answer: 1
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case arrive, second
       /// A server has finished.
       case done(Int)
-      package static var kinds: [String] { ["arrive", "second", "done"] }
-      package var kind: Int {
+      static var kinds: [String] { ["arrive", "second", "done"] }
+      var kind: Int {
         switch self {
         case .arrive: 0
         case .second: 1
@@ -154,8 +154,8 @@ extension SharedPool {
       }
     }
     /// How many requests it has sent. It is on disk, so that a late answer never matches a newer request.
-    package var disk: Int { tenant?.requests.count ?? 0 }
-    package static let fields: [NodeField<Party>] = [
+    var disk: Int { tenant?.requests.count ?? 0 }
+    static let fields: [NodeField<Party>] = [
       NodeField(
         "p99", .time, "of a tenant: how long 99 of 100 requests took at most, in the last 5 s"
       ) { node in (node.tenant?.users.slowest).map { .time(.microseconds($0)) } ?? .none },
@@ -166,17 +166,17 @@ extension SharedPool {
         node.pool.map { .text($0.signs(of: node.settings.servers)) } ?? .none
       },
     ]
-    package var badge: Badge { Badge(pool == nil ? "" : "\(SharedPool.hour(at: now)):00") }
-    package mutating func keepMeasures(of last: Party) {
+    var badge: Badge { Badge(pool == nil ? "" : "\(SharedPool.hour(at: now)):00") }
+    mutating func keepMeasures(of last: Party) {
       if let last = last.tenant { tenant?.keepMeasures(of: last) }
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       tenant?.users.start(&io.random)
       beginSecond(&io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch timer {
       case .arrive:
@@ -191,7 +191,7 @@ extension SharedPool {
         begin(&io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch message {
       case .request(let number):

@@ -15,18 +15,18 @@ import Engine
 /// Source: Silberstein et al., "Feeding Frenzy", SIGMOD 2010, for the two ways to make a timeline; Pujol et
 /// al., "The Little Engine(s) That Could", SIGCOMM 2010, for friends on one server.
 /// Left out: queues at busy servers, the order of the posts, and that posts move when `placement` changes.
-package struct SocialGraph: System {
-  package enum Placement: String, CaseIterable, Sendable { case hash, town }
-  package enum Fanout: String, CaseIterable, Sendable { case read, write }
-  package var placement = Placement.hash
-  package var fanout = Fanout.read
-  package var celebrity = false
-  package var retry = true
-  package var rate = 8
-  package var posts = 2
+struct SocialGraph: System {
+  enum Placement: String, CaseIterable, Sendable { case hash, town }
+  enum Fanout: String, CaseIterable, Sendable { case read, write }
+  var placement = Placement.hash
+  var fanout = Fanout.read
+  var celebrity = false
+  var retry = true
+  var rate = 8
+  var posts = 2
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "social-graph", version: 1, title: "Twenty friends, eight servers",
     summary: "Eight servers have the posts of 400 users, and each timeline needs posts of twenty.",
     sources: [
@@ -35,8 +35,8 @@ package struct SocialGraph: System {
     ],
     leftOut: "queues at busy servers, the order of the posts, and that posts move when placement changes",
     shape: .ring, nodes: ["oslo", "rome", "bonn", "kyiv", "lima", "reno", "quito", "miami"])
-  package static let latency = Duration.milliseconds(1)
-  package static let parameters: [Parameter<SocialGraph>] = [
+  static let latency = Duration.milliseconds(1)
+  static let parameters: [Parameter<SocialGraph>] = [
     .choice("placement", \.placement, "which server has a user's posts: by hash, or by town"),
     .choice("fanout", \.fanout, "whether timelines are made at reading or writing"),
     .flag("celebrity", \.celebrity, "whether all follow one user in the first town"),
@@ -44,7 +44,7 @@ package struct SocialGraph: System {
     .count("rate", \.rate, 1...1_000, "how many timelines are opened in a second"),
     .count("posts", \.posts, 1...1_000, "how many posts are written in a second"),
   ]
-  package static let metrics: [Metric<SocialGraph>] = [
+  static let metrics: [Metric<SocialGraph>] = [
     Metric("asked", .number, "how many servers a timeline needs, on average over the last ones") { run in
       let asked = run.timelines.map(\.servers)
       let tenths = asked.reduce(0, +) * 10 / max(1, asked.count)
@@ -55,7 +55,7 @@ package struct SocialGraph: System {
       $0.wait(of: 9)
     },
   ]
-  package static let tables: [Table<SocialGraph>] = [
+  static let tables: [Table<SocialGraph>] = [
     Table(
       "timelines", "the last timelines that were opened in each town",
       [
@@ -72,12 +72,12 @@ package struct SocialGraph: System {
       }
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("a timeline that is not shown yet waits for a server") { servers in
       servers.allSatisfy { $0.open.allSatisfy { !$0.missing.isEmpty } }
     }
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Server>("the newest post of everybody is in the timelines of all followers") { servers in
       servers.allSatisfy { server in
         server.targets.allSatisfy { target, author in
@@ -87,19 +87,19 @@ package struct SocialGraph: System {
       }
     }
   ]
-  package static let settling = Duration.seconds(5)
-  package static let progressProperties = [
+  static let settling = Duration.seconds(5)
+  static let progressProperties = [
     ProgressProperty<Server>("somebody reads a timeline", atLeastEvery: .seconds(5)) { servers in
       servers.reduce(0) { $0 + $1.shown }
     }
   ]
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk()
     if case .restart(let kept) = power { disk = kept }
     return Server(id: id, nodes: nodes, settings: self, disk: disk)
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
+  func adjust(_ node: inout Server) { node.settings = self }
 }
 
 /// Who follows whom. It is the same in every run.
@@ -151,16 +151,16 @@ extension SocialGraph {
     return nodes.filter(homes.contains)
   }
 
-  package struct Server: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       case ask(timeline: Int, user: Int)
       case answer(timeline: Int)
       /// The newest post of an author, for the timelines of all followers who have theirs at the receiver.
       case copy(author: Int, post: Int)
       case copied(author: Int, post: Int)
-      package static var kinds: [String] { ["ask", "answer", "copy", "copied"] }
-      package var kind: Int {
+      static var kinds: [String] { ["ask", "answer", "copy", "copied"] }
+      var kind: Int {
         switch self {
         case .ask: 0
         case .answer: 1
@@ -169,8 +169,8 @@ extension SocialGraph {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case open, post, check }
-    package struct Disk: Sendable {
+    enum Timer: String, CaseIterable, NamedKinds { case open, post, check }
+    struct Disk: Sendable {
       /// For each author, how many posts are written here, and the newest one in the timelines here.
       fileprivate(set) var written = Array(repeating: 0, count: Following.users)
       fileprivate(set) var copied = Array(repeating: 0, count: Following.users)
@@ -194,7 +194,7 @@ extension SocialGraph {
     fileprivate var settings: SocialGraph { didSet { findUsers() } }
     /// The users who have their posts here.
     private(set) var users: [Int] = []
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     private(set) var open: [OpenTimeline] = []
     private(set) var shown = 0
     /// The last timelines, oldest first.
@@ -205,18 +205,18 @@ extension SocialGraph {
       (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
       findUsers()
     }
-    package mutating func keepMeasures(of last: Server) { (shown, timelines) = (last.shown, last.timelines) }
+    mutating func keepMeasures(of last: Server) { (shown, timelines) = (last.shown, last.timelines) }
     private mutating func findUsers() {
       users = (0..<Following.users).filter { settings.home(of: $0, among: nodes) == id }
     }
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("users", .int, "how many users have their posts here") { .int($0.users.count) },
       NodeField("load", .int, "timelines that it helped with in the last second, and copies that it stored") {
         .int($0.load)
       },
     ]
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       // In each town at another moment.
       io.setTimer(.open, after: io.random.duration(.zero...pause(settings.rate)))
       io.setTimer(.post, after: io.random.duration(.zero...pause(settings.posts)))
@@ -225,7 +225,7 @@ extension SocialGraph {
     /// How long one server waits if all of them together do something so many times a second.
     private func pause(_ times: Int) -> Duration { .microseconds(Int64(1_000_000 * nodes.count / times)) }
 
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .open:
         openTimeline(&io)
@@ -238,7 +238,7 @@ extension SocialGraph {
         io.setTimer(.check, after: .milliseconds(100))
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ask(let timeline, _):
         work.note(io.monotonic.microseconds)

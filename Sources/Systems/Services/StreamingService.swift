@@ -18,28 +18,28 @@ import Engine
 /// Source: Basiri et al., IEEE Software 2016; for experiments on a share of the users, Basiri et al.,
 /// ICSE-SEIP 2019.
 /// Left out: the noise of real traffic, copies of `api`, and the office hours to which Chaos Monkey keeps.
-package struct StreamingService: System, Equatable {
+struct StreamingService: System, Equatable {
   /// The services have the places of their nodes.
-  package enum Target: String, CaseIterable, Sendable {
+  enum Target: String, CaseIterable, Sendable {
     case nobody, recs, profile, config, east, west, random
   }
-  package enum Fallback: String, CaseIterable, Sendable { case remote, local }
-  package enum Address: String, CaseIterable, Sendable { case cached, failover }
-  package enum Expiry: String, CaseIterable, Sendable { case expire, keep }
-  package var target = Target.nobody
-  package var blast = 100
-  package var outage = Duration.seconds(3)
-  package var abort = true
-  package var fallback = Fallback.local
-  package var address = Address.failover
-  package var expiry = Expiry.keep
+  enum Fallback: String, CaseIterable, Sendable { case remote, local }
+  enum Address: String, CaseIterable, Sendable { case cached, failover }
+  enum Expiry: String, CaseIterable, Sendable { case expire, keep }
+  var target = Target.nobody
+  var blast = 100
+  var outage = Duration.seconds(3)
+  var abort = true
+  var fallback = Fallback.local
+  var address = Address.failover
+  var expiry = Expiry.keep
   /// The place of a node says what it does. Further nodes do nothing.
   static let api = NodeID(0), recs = NodeID(1), profile = NodeID(2), config = NodeID(3)
   static let east = NodeID(4), west = NodeID(5), monkey = NodeID(6)
   static let services = [recs, profile, config, east, west]
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "streaming-service", version: 1, title: "A film site and its monkey",
     summary: "Films should start though any one service is down. Give the monkey a target to test that.",
     sources: [
@@ -48,8 +48,8 @@ package struct StreamingService: System, Equatable {
     ],
     leftOut: "the noise of real traffic, copies of api, and the office hours to which Chaos Monkey keeps",
     shape: .tiers, nodes: ["api", "recs", "profile", "config", "east", "west", "monkey"], strip: "films")
-  package static let latency = Duration.milliseconds(8)
-  package static let parameters: [Parameter<StreamingService>] = [
+  static let latency = Duration.milliseconds(8)
+  static let parameters: [Parameter<StreamingService>] = [
     .choice("target", \.target, "which service the monkey takes away; random: all, one after another"),
     .count("blast", \.blast, 5...100, "the percentage of viewers in an experiment; 100 is a real crash"),
     .time("outage", \.outage, .seconds(1)...(.seconds(30)), "how long an experiment lasts"),
@@ -59,7 +59,7 @@ package struct StreamingService: System, Equatable {
     .choice("settings", \.expiry, "what api does with settings that it could not renew"),
   ]
   private static let verdicts = ValueType.symbol(Verdict.allCases.map(\.rawValue))
-  package static let metrics: [Metric<StreamingService>] = [
+  static let metrics: [Metric<StreamingService>] = [
     Metric("failed", .int, "how many viewers got an error instead of a film") {
       .int($0.outcomes?.failed ?? 0)
     },
@@ -68,7 +68,7 @@ package struct StreamingService: System, Equatable {
       return .int(Set(passed.map(\.victim)).count)
     },
   ]
-  package static let tables: [Table<StreamingService>] = [
+  static let tables: [Table<StreamingService>] = [
     Table(
       "experiments", "the last experiments of the monkey, up to 50",
       [
@@ -80,47 +80,47 @@ package struct StreamingService: System, Equatable {
       ]
     ) { $0.experiments.map(\.row) }
   ]
-  package static let series: [Series<StreamingService>] = [
+  static let series: [Series<StreamingService>] = [
     Series("starts", "films that started", unit: .perSecond, chart: "Starts") {
       $0.outcomes?.servedEachSecond.series(until: $0.now) ?? []
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Party>("a viewer gets an error only if both video servers were silent") { parties in
       parties.first?.front?.hasFailedNeedlessly != true
     }
   ]
-  package static let progressProperties = [
+  static let progressProperties = [
     ProgressProperty<Party>("a film starts", atLeastEvery: .seconds(1)) {
       $0.first?.front?.outcomes.served ?? 0
     }
   ]
-  package var recovery: Duration { target == .nobody ? Self.settling : Self.settling + outage }
+  var recovery: Duration { target == .nobody ? Self.settling : Self.settling + outage }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Orders>) -> Party {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Orders>) -> Party {
     var party = Party(id: id, settings: self)
     if id == Self.api { party.front = Front(nodes: nodes.count) }
     if id == Self.monkey { party.monkey = Monkey(power) }
     party.hasProfile = nodes.contains(Self.profile)
     return party
   }
-  package func adjust(_ node: inout Party) {
+  func adjust(_ node: inout Party) {
     if node.settings != self { node.monkey?.orders.isDue = true }
     node.settings = self
   }
 
   /// One node: api, a service, or the monkey.
-  package struct Party: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Party: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       /// The number is that of the viewer; for config, that of the group. `without` ignores the request.
       case ask(Int, without: NodeID?), answer(Int)
       /// Asks for a report, and says what to mark from now on. The number is 0 between experiments.
       case probe(Int, without: NodeID?, percent: Int)
       /// What became of the viewers in the experiment since the last report.
       case report(Int, started: Int, failed: Int)
-      package static var kinds: [String] { ["ask", "answer", "probe", "report"] }
-      package var kind: Int {
+      static var kinds: [String] { ["ask", "answer", "probe", "report"] }
+      var kind: Int {
         switch self {
         case .ask: 0
         case .answer: 1
@@ -129,10 +129,10 @@ package struct StreamingService: System, Equatable {
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case viewer, timeout(Int), refresh, probe
-      package static var kinds: [String] { ["viewer", "timeout", "refresh", "probe"] }
-      package var kind: Int {
+      static var kinds: [String] { ["viewer", "timeout", "refresh", "probe"] }
+      var kind: Int {
         switch self {
         case .viewer: 0
         case .timeout: 1
@@ -149,8 +149,8 @@ package struct StreamingService: System, Equatable {
     var hasProfile = true
     var answers = 0
 
-    package var disk: Orders { monkey?.orders ?? Orders() }
-    package static let fields: [NodeField<Party>] = [
+    var disk: Orders { monkey?.orders ?? Orders() }
+    static let fields: [NodeField<Party>] = [
       NodeField("films", .list(.percent), "of api: whether the films of its last 20 viewers started") {
         $0.front?.outcomes.strip ?? .none
       },
@@ -167,21 +167,21 @@ package struct StreamingService: System, Equatable {
         "result", verdicts, "of the monkey: what became of the hypothesis in that experiment"
       ) { node in node.lastExperiment.map { Value.text($0.verdict.rawValue) } ?? .none },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isBad = front?.outcomes.recent.last == false || lastExperiment?.verdict == .refuted
       return Badge(tone: isBad ? .bad : .plain)
     }
     private var lastExperiment: Experiment? { monkey?.experiments.last }
-    package mutating func keepMeasures(of last: Party) {
+    mutating func keepMeasures(of last: Party) {
       if let last = last.front { front?.keepMeasures(of: last) }
       if let last = last.monkey { monkey?.keepMeasures(of: last) }
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       front?.start(&io)
       monkey?.start(settings, &io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .viewer: front?.welcome(settings, &io)
       case .timeout(let number): front?.miss(number, settings, &io)
@@ -189,7 +189,7 @@ package struct StreamingService: System, Equatable {
       case .probe: monkey?.tick(&io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ask(_, let victim) where victim == id: break
       case .ask where id == StreamingService.recs:

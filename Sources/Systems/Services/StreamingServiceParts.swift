@@ -138,7 +138,7 @@ extension StreamingService {
   }
 
   /// What the monkey keeps on its disk, so that an abort outlasts a crash.
-  package struct Orders: Sendable {
+  struct Orders: Sendable {
     /// How many experiments have begun.
     var begun = 0
     /// Whether another one is wanted.

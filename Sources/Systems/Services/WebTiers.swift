@@ -15,24 +15,24 @@ import Engine
 /// tiers are a network of Jackson, Operations Research 5(4), 1957. Two random choices are those of
 /// Mitzenmacher, IEEE TPDS 12(10), 2001.
 /// Left out: writes, which every copy of a database has to do, and users who try again.
-package struct WebTiers: System {
-  package enum Policy: String, CaseIterable, Sendable {
+struct WebTiers: System {
+  enum Policy: String, CaseIterable, Sendable {
     case roundRobin = "round_robin"
     case random
     case twoChoices = "two_choices"
     case leastConnections = "least_connections"
   }
   enum Tier: Sendable { case users, balancers, web, databases }
-  package var rate = 60
-  package var web = 4
-  package var workers = 1
-  package var databases = 2
-  package var cache = false
-  package var balancers = 0
-  package var policy = Policy.twoChoices
-  package var slowWeb = 0
-  package var queueCap = 200
-  package var patience = Duration.seconds(10)
+  var rate = 60
+  var web = 4
+  var workers = 1
+  var databases = 2
+  var cache = false
+  var balancers = 0
+  var policy = Policy.twoChoices
+  var slowWeb = 0
+  var queueCap = 200
+  var patience = Duration.seconds(10)
 
   /// The mean work for one request, in microseconds: 50 pages a second, and 120 answers of a database.
   static let pageWork: Int64 = 20_000, queryWork: Int64 = 8_333
@@ -41,8 +41,8 @@ package struct WebTiers: System {
   /// For how many of a hundred pages the cache has what the database would say.
   static let cacheHits: Int64 = 60
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "web-tiers", version: 1, title: "A shop with web servers and databases",
     summary: "Users ask web servers for pages, and these ask a database; every server has a queue.",
     sources: [
@@ -52,8 +52,8 @@ package struct WebTiers: System {
     ],
     leftOut: "writes, which every copy of a database has to do, and users who try again",
     shape: .tiers, nodes: ["users"] + (1...8).map { "web\($0)" } + ["db1", "db2"])
-  package static let latency = Duration.milliseconds(1)
-  package static let parameters: [Parameter<WebTiers>] = [
+  static let latency = Duration.milliseconds(1)
+  static let parameters: [Parameter<WebTiers>] = [
     .count("web", \.web, 1...1_000, "how many web servers are in use"),
     .count("workers", \.workers, 1...100, "how many requests a web server works on at once"),
     .count("databases", \.databases, 0...2, "how many databases are in use; 0: pages need none"),
@@ -67,7 +67,7 @@ package struct WebTiers: System {
       "queue_cap", \.queueCap, 0...100_000, "how many may wait at a server; more are turned away; 0: any"),
     .time("patience", \.patience, .seconds(1)...(.seconds(86_400)), "how long a user waits for a page"),
   ]
-  package static let metrics: [Metric<WebTiers>] = [
+  static let metrics: [Metric<WebTiers>] = [
     Metric("pages", .int, "pages that users got in a second, on average over the last 5 s") {
       .int($0.users?.pages ?? 0)
     },
@@ -79,7 +79,7 @@ package struct WebTiers: System {
     },
     Metric("cost", .int, "the price of all servers and the cache, in coins") { .int($0.system.cost) },
   ]
-  package static let series: [Series<WebTiers>] = [
+  static let series: [Series<WebTiers>] = [
     Series("pages", "users who got a page", unit: .perSecond, chart: "Users") {
       $0.users?.served.series(until: $0.now) ?? []
     },
@@ -90,7 +90,7 @@ package struct WebTiers: System {
       $0.users?.latencies.series(until: $0.now) ?? []
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Computer>("every user got a page, went without, or still waits") { computers in
       computers.allSatisfy { $0.areUsersAccountedFor }
     },
@@ -98,14 +98,14 @@ package struct WebTiers: System {
       computers.allSatisfy { $0.station.working > 0 || $0.station.waiting == 0 }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Computer>("99 of 100 users wait for less than a second") { computers in
       computers.allSatisfy { computer in
         computer.users.map { $0.slowest.map { $0 < 1_000_000 } ?? false } ?? true
       }
     }
   ]
-  package static let settling = Duration.seconds(30)
+  static let settling = Duration.seconds(30)
 
   /// Toy prices: a web server that is twice as large costs more than two small ones.
   var cost: Int {
@@ -123,14 +123,14 @@ package struct WebTiers: System {
     }
   }
   /// A request that was lost counts as slow only when its user gives up.
-  package var recovery: Duration { max(Self.settling, patience + .seconds(20)) }
+  var recovery: Duration { max(Self.settling, patience + .seconds(20)) }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Computer {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Computer {
     var passed = 0
     if case .restart(let kept) = power { passed = kept }
     return Computer(id, nodes, self, passed: passed)
   }
-  package func adjust(_ node: inout Computer) { node.adjust(self) }
+  func adjust(_ node: inout Computer) { node.adjust(self) }
 }
 
 extension Simulation<WebTiers> {
@@ -140,16 +140,16 @@ extension Simulation<WebTiers> {
 
 extension WebTiers {
   /// One node: the users, a balancer, a web server or a database.
-  package struct Computer: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct Computer: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       /// The number is that of the sender.
       case request(Int), answer(Int)
       /// Too many wait at the server, or no server runs.
       case refusal(Int)
       case check, healthy
-      package static var kinds: [String] { ["request", "answer", "refusal", "check", "healthy"] }
-      package var kind: Int {
+      static var kinds: [String] { ["request", "answer", "refusal", "check", "healthy"] }
+      var kind: Int {
         switch self {
         case .request: 0
         case .answer: 1
@@ -159,12 +159,12 @@ extension WebTiers {
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case arrive, second, check
       /// A worker has finished.
       case done(Int)
-      package static var kinds: [String] { ["arrive", "second", "check", "done"] }
-      package var kind: Int {
+      static var kinds: [String] { ["arrive", "second", "check", "done"] }
+      var kind: Int {
         switch self {
         case .arrive: 0
         case .second: 1
@@ -192,8 +192,8 @@ extension WebTiers {
     }
     /// How many requests it has passed on. It is on disk, so that a late answer never matches a newer
     /// request.
-    package var disk: Int { dealer.count }
-    package static let fields: [NodeField<Computer>] = [
+    var disk: Int { dealer.count }
+    static let fields: [NodeField<Computer>] = [
       NodeField("busy", .percent, "of a server: how much of the last second its workers were busy") { node in
         node.isServer ? node.station.busy.map { .percent(ppm: $0 * 10_000) } ?? .none : .none
       },
@@ -204,7 +204,7 @@ extension WebTiers {
         "answers", .int, "how many requests it answered in the last second; at users: pages"
       ) { node in node.isServer ? .int(node.station.answers) : node.users.map { .int($0.last) } ?? .none },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       Badge(tier == nil ? "OFF" : isFull ? "FULL" : "", tone: isFull ? .bad : .plain)
     }
     private var isServer: Bool { tier == .web || tier == .databases }
@@ -230,17 +230,17 @@ extension WebTiers {
       case .databases, nil: dealer.serve(by: [])
       }
     }
-    package mutating func keepMeasures(of last: Computer) {
+    mutating func keepMeasures(of last: Computer) {
       if let last = last.users { users?.keepMeasures(of: last) }
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       users?.start(&io.random)
       io.setTimer(.second, after: .seconds(1))
       io.setTimer(.check, after: .milliseconds(500))
       awaitUser(&io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       let now = io.monotonic.microseconds
       switch timer {
       case .arrive:
@@ -269,7 +269,7 @@ extension WebTiers {
         begin(&io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .request(let number) where tier == .balancers: pass(number, of: sender, &io)
       case .request(let number):

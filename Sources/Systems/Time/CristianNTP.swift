@@ -12,17 +12,17 @@ import Engine
 /// Source: Cristian, Probabilistic Clock Synchronization, Distributed Computing 3 (1989); Mills and others,
 /// RFC 5905, Network Time Protocol Version 4 (2010), for the timestamps, sections 8 and 10, and the 128 ms.
 /// Left out: strata, the choice among servers, and correcting the frequency of the clock.
-package struct CristianNTP: System {
-  package enum Measure: String, CaseIterable, Sendable { case wall, monotonic }
-  package var poll = Duration.seconds(16)
-  package var samples = 8
-  package var stepAbove = Duration.milliseconds(128)
-  package var slew = 500
-  package var turnaround = Duration.zero
-  package var leaseBy = Measure.monotonic
+struct CristianNTP: System {
+  enum Measure: String, CaseIterable, Sendable { case wall, monotonic }
+  var poll = Duration.seconds(16)
+  var samples = 8
+  var stepAbove = Duration.milliseconds(128)
+  var slew = 500
+  var turnaround = Duration.zero
+  var leaseBy = Measure.monotonic
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "cristian-ntp", version: 1, title: "What time is it over there?",
     summary: "c asks s for the time every 16 s and corrects its own clock.",
     sources: [
@@ -31,8 +31,8 @@ package struct CristianNTP: System {
     ],
     leftOut: "strata, the choice among servers, and learning the crystal's rate",
     shape: .row, nodes: ["s", "c"], examples: ["lease 500ms"])
-  package static let latency = Duration.milliseconds(50)
-  package static let parameters: [Parameter<CristianNTP>] = [
+  static let latency = Duration.milliseconds(50)
+  static let parameters: [Parameter<CristianNTP>] = [
     .time("poll", \.poll, .seconds(1)...(.seconds(131_072)), "how long c waits between two questions"),
     .count("samples", \.samples, 1...64, "of how many answers the quickest one counts"),
     .time("step_above", \.stepAbove, .zero...(.seconds(86_400)), "the largest offset that is not stepped"),
@@ -40,53 +40,53 @@ package struct CristianNTP: System {
     .time("turnaround", \.turnaround, .zero...(.seconds(10)), "how long s takes to answer"),
     .choice("lease_by", \.leaseBy, "the clock by which a lease ends: one that is set, or one that never is"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Peer>("no lease ends before its time is over") { peers in
       peers.allSatisfy { !$0.hasEndedEarly }
     }
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Peer>("whoever asks for the time gets it") { peers in
       // The last question may still be in flight.
       peers.allSatisfy { $0.isServer || ($0.missed <= 1 && $0.latest != nil) }
     }
   ]
-  package static let settling = Duration.seconds(35)
-  package var recovery: Duration {
+  static let settling = Duration.seconds(35)
+  var recovery: Duration {
     let twoQuestions: Duration = poll * 2 + turnaround
     return max(Self.settling, twoQuestions + .seconds(3))
   }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
     Peer(server: id == nodes.first ? nil : nodes.first, settings: self)
   }
-  package func adjust(_ node: inout Peer) { node.settings = self }
+  func adjust(_ node: inout Peer) { node.settings = self }
 
   /// One exchange with its four timestamps.
-  package struct Sample: Hashable, Sendable {
-    package let t1: Instant, t2: Instant, t3: Instant, t4: Instant
-    package init(_ t1: Instant, _ t2: Instant, _ t3: Instant, _ t4: Instant) {
+  struct Sample: Equatable, Sendable {
+    let t1: Instant, t2: Instant, t3: Instant, t4: Instant
+    init(_ t1: Instant, _ t2: Instant, _ t3: Instant, _ t4: Instant) {
       (self.t1, self.t2, self.t3, self.t4) = (t1, t2, t3, t4)
     }
     /// How far the server's clock is ahead of the client's, if both directions took equally long.
-    package var offset: Duration { ((t2 - t1) + (t3 - t4)) / 2 }  // RFC 5905, section 8: theta
-    package var delay: Duration { (t4 - t1) - (t3 - t2) }  // RFC 5905, section 8: delta
+    var offset: Duration { ((t2 - t1) + (t3 - t4)) / 2 }  // RFC 5905, section 8: theta
+    var delay: Duration { (t4 - t1) - (t3 - t2) }  // RFC 5905, section 8: delta
   }
 
-  package struct Peer: Node {
-    package enum Message: NamedKinds {
+  struct Peer: Node {
+    enum Message: NamedKinds {
       case ask(t1: Instant)
       case answer(t1: Instant, t2: Instant, t3: Instant)
-      package static var kinds: [String] { ["ask", "answer"] }
-      package var kind: Int { if case .ask = self { 0 } else { 1 } }
+      static var kinds: [String] { ["ask", "answer"] }
+      var kind: Int { if case .ask = self { 0 } else { 1 } }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case poll
       /// The server sends its answer to the client's question.
       case answer(NodeID, t1: Instant, t2: Instant)
       case lease
-      package static var kinds: [String] { ["poll", "answer", "lease"] }
-      package var kind: Int {
+      static var kinds: [String] { ["poll", "answer", "lease"] }
+      var kind: Int {
         switch self {
         case .poll: 0
         case .answer: 1
@@ -117,7 +117,7 @@ package struct CristianNTP: System {
     init(server: NodeID?, settings: CristianNTP) { (self.server, self.settings) = (server, settings) }
     fileprivate var isServer: Bool { server == nil }
 
-    package static let fields: [NodeField<Peer>] = [
+    static let fields: [NodeField<Peer>] = [
       NodeField("role", .symbol(["server", "client"]), "whether it gives the time or takes it") {
         .text($0.isServer ? "server" : "client")
       },
@@ -139,12 +139,12 @@ package struct CristianNTP: System {
       },
       NodeField("leases", .int, "how many leases it holds") { .int($0.leases.count) },
     ]
-    package var badge: Badge { Badge(isServer ? "SERV" : "") }
+    var badge: Badge { Badge(isServer ? "SERV" : "") }
     private static func time(_ instant: Instant?) -> Value { instant.map { .time($0 - .zero) } ?? .none }
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if !isServer { io.setTimer(.poll, after: min(settings.poll, .seconds(1))) }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .poll: ask(&io)
       case .answer(let client, let t1, let t2):
@@ -152,7 +152,7 @@ package struct CristianNTP: System {
       case .lease: endLeases(&io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ask(let t1):
         if settings.turnaround > .zero {
@@ -216,7 +216,7 @@ package struct CristianNTP: System {
     /// The longest time between two checks whether a lease is over.
     private static var leaseCheckInterval: Duration { .milliseconds(500) }
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       let length = request.length, now = reading(io)
       leases.append(Lease(call: call, length: length, end: now + length, over: io.monotonic + length))
       lookAgain(&io)
@@ -241,17 +241,17 @@ package struct CristianNTP: System {
 
 extension CristianNTP.Peer {
   /// A request for a lease. It is answered when the lease ends.
-  package struct Request: ClientRequest {
-    package let length: Duration
-    package static var usages: [Usage] { [Usage("lease", ["TIME"], "holds a lease; answers when it ends")] }
-    package init?(words: [Word]) {
+  struct Request: ClientRequest {
+    let length: Duration
+    static var usages: [Usage] { [Usage("lease", ["TIME"], "holds a lease; answers when it ends")] }
+    init?(words: [Word]) {
       guard words.count == 2, words[0].text == "lease", let end = try? Position(parsing: words[1].text),
         end.events == nil
       else { return nil }
       length = end.instant - .zero
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 }

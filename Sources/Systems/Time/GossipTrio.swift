@@ -13,26 +13,26 @@ import Engine
 /// ignore its messages as old ones.
 /// Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (CACM 1978).
 /// Left out: shared memory, and a replacement for a node that stays down. All others wait for that node.
-package struct GossipTrio: System {
-  package enum Entry: String, CaseIterable, Sendable {
+struct GossipTrio: System {
+  enum Entry: String, CaseIterable, Sendable {
     case whenHeard = "when_heard"
     case whenFirst = "when_first"
   }
-  package var talkers = 3
-  package var every = Duration.seconds(2)
-  package var enter = Entry.whenHeard
-  package var stay = Duration.milliseconds(300)
-  package var retry = Duration.seconds(5)
+  var talkers = 3
+  var every = Duration.seconds(2)
+  var enter = Entry.whenHeard
+  var stay = Duration.milliseconds(300)
+  var retry = Duration.seconds(5)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "gossip-trio", version: 1, title: "Three nodes that talk",
     summary: "p, q and r tell each other something now and then; lock lets one at a time in.",
     sources: ["Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 1978"],
     leftOut: "shared memory, and a replacement for a node that stays down",
     shape: .ring, nodes: ["p", "q", "r"], examples: ["tell p", "tell q", "tell r", "lock"])
-  package static let latency = Duration.milliseconds(100)
-  package static let parameters: [Parameter<GossipTrio>] = [
+  static let latency = Duration.milliseconds(100)
+  static let parameters: [Parameter<GossipTrio>] = [
     .count("talkers", \.talkers, 0...10, "how many nodes, the first ones, talk by themselves"),
     .time(
       "every", \.every, .milliseconds(50)...(.seconds(3_600)),
@@ -44,7 +44,7 @@ package struct GossipTrio: System {
       "retry", \.retry, .milliseconds(100)...(.seconds(60)),
       "how long a node waits before it asks again those for whom it waits"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Member>("at most one node is in the critical section") { members in
       members.count(where: \.mutex.isInside) <= 1
     },
@@ -54,54 +54,54 @@ package struct GossipTrio: System {
       return inside.allSatisfy { one in waiting.allSatisfy { one < $0 } }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Member>("somebody is in the critical section, or nobody waits for it") { members in
       members.contains(where: \.mutex.isInside) || members.allSatisfy { $0.mutex.own == nil }
     }
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Member.Disk>) -> Member {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Member.Disk>) -> Member {
     switch power {
     case .first: Member(id: id, nodes: nodes, trio: self, disk: Member.Disk(), isNew: true)
     case .restart(let disk): Member(id: id, nodes: nodes, trio: self, disk: disk, isNew: false)
     case .wiped: Member(id: id, nodes: nodes, trio: self, disk: Member.Disk(), isNew: false)
     }
   }
-  package func adjust(_ node: inout Member) { node.trio = self }
+  func adjust(_ node: inout Member) { node.trio = self }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case tell(peer: String)
     case lock
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("tell", ["PEER"], "sends a message to that node: p, q or r"),
         Usage("lock", [], "asks for the critical section; answered with its time when it is entered"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("tell", 2): self = .tell(peer: words[1].text)
       case ("lock", 1): self = .lock
       default: return nil
       }
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
-  package struct Member: Node {
+  struct Member: Node {
     /// The content of every message: when it was sent, and the time of its sender's open request.
-    package struct Said: Readable, Sendable {
+    struct Said: Readable, Sendable {
       let time: Int
       let asks: Int?
-      package var fields: [Field] {
+      var fields: [Field] {
         [Field(name: "time", value: .int(time))] + (asks.map { [Field(name: "asks", value: .int($0))] } ?? [])
       }
     }
-    package enum Message: NamedKinds {
+    enum Message: NamedKinds {
       case chat(Said), request(Said), ack(Said), release(Said)
-      package static var kinds: [String] { ["chat", "request", "ack", "release"] }
-      package var kind: Int {
+      static var kinds: [String] { ["chat", "request", "ack", "release"] }
+      var kind: Int {
         switch self {
         case .chat: 0
         case .request: 1
@@ -115,12 +115,12 @@ package struct GossipTrio: System {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case talk, retry, leave }
-    package struct Disk: Sendable { package var time = 0 }
+    enum Timer: String, CaseIterable, NamedKinds { case talk, retry, leave }
+    struct Disk: Sendable { var time = 0 }
 
     private let peers: [NodeID]
     fileprivate(set) var trio: GossipTrio
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     fileprivate private(set) var mutex: LamportMutex
     /// Whether this is the node's first start. A restarted node must first release its old request.
     private let isNew: Bool
@@ -134,7 +134,7 @@ package struct GossipTrio: System {
     }
     private var talks: Bool { mutex.id.index < trio.talkers && !peers.isEmpty }
 
-    package static let fields: [NodeField<Member>] = [
+    static let fields: [NodeField<Member>] = [
       NodeField("counter", .int, "its own Lamport counter, whose times its messages carry") {
         .int($0.disk.time)
       },
@@ -145,19 +145,19 @@ package struct GossipTrio: System {
         "queue", .list(.any), "the requests it knows of, each a time and a node, oldest first"
       ) { node in .list(node.mutex.queue.map { .list([.int($0.time), .node($0.node)]) }) },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       if mutex.isInside { return Badge("IN", tone: .strong) }
       return mutex.own != nil ? Badge("WAIT", tone: .waiting) : Badge(talks ? "TALK" : "QUIET")
     }
 
     // MARK: Handlers
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       tick()
       if !isNew { broadcast(Message.release, &io) }
       talkOn(&io)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       tick()
       switch timer {
       case .talk:
@@ -173,7 +173,7 @@ package struct GossipTrio: System {
       case .leave: leave(&io)
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       tick()
       switch request {
       case .tell(let name):
@@ -187,7 +187,7 @@ package struct GossipTrio: System {
       }
       talkOn(&io)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       disk.time = max(disk.time, message.said.time) + 1  // IR2: be later than both
       mutex.hear(message.said.asks, from: sender, at: message.said.time)
       if case .request = message { send(Message.ack, to: sender, &io) }

@@ -11,13 +11,13 @@ import Engine
 /// where the name of the site decides between equal ones; Lamport, CACM 1978, rule IR2, for versions;
 /// Kulkarni et al., Logical Physical Clocks, OPODIS 2014, for hybrid stamps, with both parts in one number.
 /// Left out: deletion, and restoring a replica that has lost its disk.
-package struct LWWRegister: System {
-  package enum Stamping: String, CaseIterable, Sendable { case clock, version, hybrid }
-  package var stamp = Stamping.clock
-  package var retry = Duration.milliseconds(500)
+struct LWWRegister: System {
+  enum Stamping: String, CaseIterable, Sendable { case clock, version, hybrid }
+  var stamp = Stamping.clock
+  var retry = Duration.milliseconds(500)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "lww-register", version: 2, title: "The last writer wins",
     summary: "A and B both take writes; of two writes to a key the one with the larger stamp wins.",
     sources: [
@@ -28,30 +28,30 @@ package struct LWWRegister: System {
     shape: .row, nodes: ["A", "B"],
     clients: [Client(name: "a", near: "A"), Client(name: "b", near: "B")],
     examples: ["write title draft", "write title final", "read title"])
-  package static let latency = Duration.milliseconds(75)
-  package static let parameters: [Parameter<LWWRegister>] = [
+  static let latency = Duration.milliseconds(75)
+  static let parameters: [Parameter<LWWRegister>] = [
     .choice("stamp", \.stamp, "what decides between two writes: clocks, version numbers, or both"),
     .time(
       "retry", \.retry, .milliseconds(10)...(.seconds(10)), "how long a replica waits before it copies again"
     ),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Register>("no write loses to a value that its replica held already") { registers in
       registers.allSatisfy { $0.overruled == 0 }
     }
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Register>("all replicas hold the same values") { registers in
       registers.allSatisfy { $0.disk.versions == registers.first?.disk.versions }
     }
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Disk>) -> Register {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Disk>) -> Register {
     var disk = Disk()
     if case .restart(let kept) = power { disk = kept }
     return Register(id: id, peers: nodes.filter { $0 != id }, settings: self, disk: disk)
   }
-  package func adjust(_ node: inout Register) { node.settings = self }
-  package func survivingWrites(in replicas: [Replica<Register>]) -> SurvivingWrites {
+  func adjust(_ node: inout Register) { node.settings = self }
+  func survivingWrites(in replicas: [Replica<Register>]) -> SurvivingWrites {
     // Copies are sent until all replicas have them, so the largest stamp on any replica will win.
     var winners: [Version] = []
     for replica in replicas { for version in replica.disk?.versions ?? [] { winners.merge(version) } }
@@ -59,42 +59,42 @@ package struct LWWRegister: System {
   }
 
   /// A value as a replica stores it, ordered by stamp and then by the replica that took the write.
-  package struct Version: Hashable, Comparable, Sendable, Readable, CustomStringConvertible {
+  struct Version: Hashable, Comparable, Sendable, Readable, CustomStringConvertible {
     /// Microseconds of a clock, or how many writes came before it and one.
-    package var stamp: Int64
-    package var node: NodeID
-    package var key: String, value: String
+    var stamp: Int64
+    var node: NodeID
+    var key: String, value: String
     /// The number of the operation that wrote it, which decides if stamp and replica are equal.
-    package var call: Int
-    package static func < (a: Version, b: Version) -> Bool {
+    var call: Int
+    static func < (a: Version, b: Version) -> Bool {
       (a.stamp, a.node, a.call) < (b.stamp, b.node, b.call)
     }
-    package var description: String { "\(key)=\(value)" }
-    package var fields: [Field] { [Field(name: key, value: .text(value))] }
+    var description: String { "\(key)=\(value)" }
+    var fields: [Field] { [Field(name: key, value: .text(value))] }
   }
 
-  package struct Disk: Sendable {
+  struct Disk: Sendable {
     /// One version for each key, ordered by key.
-    package fileprivate(set) var versions: [Version] = []
+    fileprivate(set) var versions: [Version] = []
     /// The numbers of the writes that were taken. One that arrives again would get a new stamp, and could win
     /// over a later write.
     fileprivate var taken: Set<Int> = []
   }
 
-  package struct Register: Node {
-    package typealias Request = KeyValueRequest
-    package enum Message: NamedKinds {
+  struct Register: Node {
+    typealias Request = KeyValueRequest
+    enum Message: NamedKinds {
       case copy(Version)
       /// The sender holds this version of the key, or a larger one.
       case copied(Version)
-      package static var kinds: [String] { ["copy", "copied"] }
-      package var kind: Int { if case .copy = self { 0 } else { 1 } }
+      static var kinds: [String] { ["copy", "copied"] }
+      var kind: Int { if case .copy = self { 0 } else { 1 } }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case retry }
+    enum Timer: String, CaseIterable, NamedKinds { case retry }
 
     let id: NodeID, peers: [NodeID]
     fileprivate(set) var settings: LWWRegister
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     /// The versions that each peer may not have yet.
     private var owed: [[Version]]
     fileprivate private(set) var overruled = 0
@@ -105,7 +105,7 @@ package struct LWWRegister: System {
     }
     private func version(of key: String) -> Version? { disk.versions.first { $0.key == key } }
 
-    package static let fields: [NodeField<Register>] = [
+    static let fields: [NodeField<Register>] = [
       NodeField("title", .text, "the value of the key title here") { node in
         node.title.map { .text($0.value) } ?? .none
       },
@@ -123,9 +123,9 @@ package struct LWWRegister: System {
     private func stampValue(_ version: Version) -> Value {
       .list([.text(settings.text(version.stamp)), .node(version.node)])
     }
-    package mutating func start(_ io: inout Effects<Self>) { copyAgain(&io) }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) { copyAgain(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .read(let key): io.reply(version(of: key).map { .text($0.value) } ?? .none, to: call)
       case .write(let key, let value):
@@ -143,7 +143,7 @@ package struct LWWRegister: System {
       case .hybrid: max(clock.microseconds, (disk.versions.map(\.stamp).max() ?? 0) + 1)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .copy(let version):
         let isTie = version.stamp == self.version(of: version.key)?.stamp
@@ -203,7 +203,7 @@ extension [LWWRegister.Version] {
 
 extension LWWRegister.Disk: Readable {
   /// For each key its value and who took that.
-  package var fields: [Field] {
+  var fields: [Field] {
     versions.map { Field(name: $0.key, value: .list([.text($0.value), .text("by"), .node($0.node)])) }
   }
 }

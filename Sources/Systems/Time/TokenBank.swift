@@ -11,14 +11,14 @@ import Engine
 /// their delay stays the same: of two messages, the one that was sent first arrives first.
 /// Source: Chandy & Lamport, Distributed Snapshots, TOCS 1985, sections 3.1 and 3.2.
 /// Left out: links that lose, double or reorder messages, and branches that crash during an audit.
-package struct TokenBank: System {
-  package enum Rule: String, CaseIterable, Sendable { case markers, naive }
-  package var audit = Rule.markers
-  package var senders = 3
-  package var every = Duration.milliseconds(300)
+struct TokenBank: System {
+  enum Rule: String, CaseIterable, Sendable { case markers, naive }
+  var audit = Rule.markers
+  var senders = 3
+  var every = Duration.milliseconds(300)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "token-bank", version: 2, title: "A bank that nobody can stop to count",
     summary: "oslo, bern and rome send each other coins, and an audit counts all of them meanwhile.",
     sources: [
@@ -29,15 +29,15 @@ package struct TokenBank: System {
     shape: .ring, nodes: ["oslo", "bern", "rome"],
     clients: [Client(name: "auditor", near: "oslo", timeout: .seconds(5))],
     examples: ["audit", "pay bern 50"], conserved: "coins")
-  package static let latency = Duration.milliseconds(200)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.milliseconds(200)
+  static let parameters: [Parameter<Self>] = [
     .choice("audit", \.audit, "how coins are counted: with markers, or by asking each branch what it holds"),
     .count("senders", \.senders, 0...10, "how many branches, the first ones, send coins by themselves"),
     .time(
       "every", \.every, .milliseconds(50)...(.seconds(60)),
       "how often such a branch sends coins, half as long up to half as long again"),
   ]
-  package static let tables = [
+  static let tables = [
     Table<Self>(
       "audits", "The audits, each with what it has counted so far.",
       [
@@ -56,7 +56,7 @@ package struct TokenBank: System {
       }
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Branch>("a complete audit with markers has counted every coin once") { branches in
       branches.allSatisfy { branch in
         branch.disk.audits.allSatisfy {
@@ -68,31 +68,31 @@ package struct TokenBank: System {
       branches.map(\.disk.coins).reduce(0, +) <= branches.first?.wealth ?? 0
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<Branch>("no audit waits") { branches in branches.allSatisfy { $0.counting == 0 } }
   ]
-  package static let survives: [FaultKind] = [.freeze, .slow, .clog, .clock]
+  static let survives: [FaultKind] = [.freeze, .slow, .clog, .clock]
 
   /// The first branch begins with 400 coins, every other one with 300.
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Branch.Disk>) -> Branch {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Branch.Disk>) -> Branch {
     switch power {
     case .first: Branch(id, nodes, self, Branch.Disk(coins: id == nodes.first ? 400 : 300))
     case .wiped: Branch(id, nodes, self, Branch.Disk(coins: 0))
     case .restart(let disk): Branch(id, nodes, self, disk)
     }
   }
-  package func adjust(_ node: inout Branch) { node.bank = self }
+  func adjust(_ node: inout Branch) { node.bank = self }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case audit
     case pay(peer: String, coins: Int)
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("audit", [], "counts the coins of all branches; answered with their number"),
         Usage("pay", ["BRANCH", "COINS"], "sends so many coins to that branch", mayBeRefused: true),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("audit", 1): self = .audit
       case ("pay", 3):
@@ -101,20 +101,20 @@ package struct TokenBank: System {
       default: return nil
       }
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
-  package struct Branch: Node {
-    package enum Message: NamedKinds {
+  struct Branch: Node {
+    enum Message: NamedKinds {
       case coins(Int)
       /// The sender has written down what it holds. The branch `by` began the audit.
       case marker(audit: Int, by: NodeID)
       case ask(audit: Int)
       case report(audit: Int, held: Int, moving: Int)
-      package static var kinds: [String] { ["coins", "marker", "ask", "report"] }
-      package var kind: Int {
+      static var kinds: [String] { ["coins", "marker", "ask", "report"] }
+      var kind: Int {
         switch self {
         case .coins: 0
         case .marker: 1
@@ -123,9 +123,9 @@ package struct TokenBank: System {
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case pay }
-    package struct Disk: Sendable {
-      package fileprivate(set) var coins: Int
+    enum Timer: String, CaseIterable, NamedKinds { case pay }
+    struct Disk: Sendable {
+      fileprivate(set) var coins: Int
       /// The audits that were begun here.
       fileprivate(set) var audits: [Audit] = []
       /// The numbers of the payments that clients have ordered here.
@@ -152,7 +152,7 @@ package struct TokenBank: System {
     /// The coins of all branches at the start.
     fileprivate let wealth: Int
     fileprivate(set) var bank: TokenBank
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     private var recordings: [Recording] = []
     private var isPaying = false
 
@@ -164,16 +164,16 @@ package struct TokenBank: System {
     fileprivate var counting: Int {
       recordings.count { !$0.open.isEmpty } + disk.audits.count { !$0.isComplete }
     }
-    package static let fields: [NodeField<Branch>] = [
+    static let fields: [NodeField<Branch>] = [
       NodeField("coins", .int, "the coins that this branch holds") { .int($0.disk.coins) },
       NodeField("counting", .int, "how many audits wait for a marker or an answer here") {
         .int($0.counting)
       },
     ]
-    package var badge: Badge { counting > 0 ? Badge("COUNTS", tone: .waiting) : Badge() }
+    var badge: Badge { counting > 0 ? Badge("COUNT", tone: .waiting) : Badge() }
 
-    package mutating func start(_ io: inout Effects<Self>) { payOn(&io) }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) { payOn(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       isPaying = false
       guard pays else { return }
       // Whole tens are easier to follow.
@@ -182,7 +182,7 @@ package struct TokenBank: System {
       if most > 0 { pay(10 * (1 + Int(io.random.below(Int64(most)))), to: peer, &io) }
       payOn(&io)
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       payOn(&io)
       switch request {
       case .audit: audit(call, &io)
@@ -199,7 +199,7 @@ package struct TokenBank: System {
         io.reply(.none, to: call)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       payOn(&io)
       switch message {
       case .coins(let coins):

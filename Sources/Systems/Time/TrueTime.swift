@@ -12,27 +12,27 @@ import Engine
 /// `epsilon`. It neither ensures nor checks this.
 /// Source: Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, 3 and 4.1.2.
 /// Left out: Paxos groups, transactions over several shards, reads, the time masters.
-package struct TrueTime: System {
-  package var wait = true
-  package var epsilon = Duration.milliseconds(1)
-  package var drift = 200
-  package var sync = Duration.seconds(30)
+struct TrueTime: System {
+  var wait = true
+  var epsilon = Duration.milliseconds(1)
+  var drift = 200
+  var sync = Duration.seconds(30)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "truetime", version: 1, title: "Clocks that know how wrong they are",
     summary: "c commits at the shards X and Y, which stamp by the latest end of TT.now().",
     sources: ["Corbett et al., Spanner: Google's Globally-Distributed Database, OSDI 2012"],
     leftOut: "Paxos groups, transactions over several shards, reads, and the time masters",
     shape: .row, nodes: ["c", "X", "Y"], examples: ["commit x", "chain x y", "burst x 20"])
-  package static let latency = Duration.milliseconds(1)
-  package static let parameters: [Parameter<TrueTime>] = [
+  static let latency = Duration.milliseconds(1)
+  static let parameters: [Parameter<TrueTime>] = [
     .flag("wait", \.wait, "whether a commit waits until its stamp has surely passed"),
     .time("epsilon", \.epsilon, .zero...(.seconds(1)), "half the width of TT.now() after a sync"),
     .count("drift", \.drift, 0...100_000, "by how many microseconds epsilon grows in a second"),
     .time("sync", \.sync, .milliseconds(10)...(.seconds(3_600)), "the time between two syncs"),
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<SpannerServer>("what begins after another has returned has the larger stamp") { stations in
       stations.allSatisfy { $0.disk.notebook.broken.isEmpty }
     },
@@ -43,14 +43,14 @@ package struct TrueTime: System {
       }
     },
   ]
-  package static let eventualInvariants = [
+  static let eventualInvariants = [
     Invariant<SpannerServer>("no transaction is left over") { stations in
       stations.allSatisfy { $0.disk.notebook.open.isEmpty && $0.jobs.isEmpty }
     }
   ]
   /// Clock faults are excluded, because a clock that is wrong by more than its ε breaks the promise.
-  package static let survives = FaultKind.usual.filter { $0 != .clock }
-  package static let tables: [Table<TrueTime>] = [
+  static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let tables: [Table<TrueTime>] = [
     Table(
       "txns", "every transaction that is committed, in the order in which they began",
       [
@@ -90,29 +90,29 @@ package struct TrueTime: System {
     },
   ]
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<SpannerServer.Disk>) -> SpannerServer {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<SpannerServer.Disk>) -> SpannerServer {
     if case .restart(let disk) = power {
       return SpannerServer(id: id, nodes: nodes, settings: self, disk: disk)
     }
     return SpannerServer(id: id, nodes: nodes, settings: self, disk: SpannerServer.Disk())
   }
-  package func adjust(_ node: inout SpannerServer) { node.settings = self }
+  func adjust(_ node: inout SpannerServer) { node.settings = self }
 }
 
 extension TrueTime {
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case commit(keys: [String])
     case burst(key: String, count: Int)
 
-    package static let mostAtOnce = 1_000
-    package static var usages: [Usage] {
+    static let mostAtOnce = 1_000
+    static var usages: [Usage] {
       [
         Usage("commit", ["KEY"], "one transaction, at the shard that has the key"),
         Usage("chain", ["KEY", "KEY"], "one transaction, and when it is answered, another"),
         Usage("burst", ["KEY", "COUNT"], "that many transactions at once; answers how many a second"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("commit", 2), ("chain", 3): self = .commit(keys: words.dropFirst().map(\.text))
       case ("burst", 3):
@@ -121,29 +121,29 @@ extension TrueTime {
       default: return nil
       }
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? {
+    var effect: Operation.Effect { .none }
+    var key: String? {
       switch self {
       case .commit(let keys): keys.first
       case .burst(let key, _): key
       }
     }
-    package var input: Value? { nil }
+    var input: Value? { nil }
   }
 
   /// A transaction that its shard has committed.
-  package struct Committed: Hashable, Sendable {
-    package let number: Int, key: String, stamp: Instant, epsilon: Duration, wait: Duration
+  struct Committed: Equatable, Sendable {
+    let number: Int, key: String, stamp: Instant, epsilon: Duration, wait: Duration
   }
   /// Two transactions whose stamps contradict the order in which they happened.
-  package struct Contradiction: Hashable, Sendable {
-    package let first: Int, firstStamp: Instant, second: Int, secondStamp: Instant
+  struct Contradiction: Equatable, Sendable {
+    let first: Int, firstStamp: Instant, second: Int, secondStamp: Instant
   }
   /// The user's transactions and answers, in the order in which the user saw them, which needs no clock.
-  package struct Notebook: Sendable {
+  struct Notebook: Sendable {
     /// A transaction that is not answered yet.
-    package struct Open: Sendable {
-      package let number: Int, key: String
+    struct Open: Sendable {
+      let number: Int, key: String
       /// The transaction with the largest stamp among those that had returned when this one began.
       fileprivate let floor: (number: Int, stamp: Instant)?
       fileprivate let call: Int
@@ -154,9 +154,9 @@ extension TrueTime {
       var rest: [String]
       var left: Int
     }
-    package fileprivate(set) var open: [Open] = []
-    package fileprivate(set) var broken: [Contradiction] = []
-    package fileprivate(set) var returned: [(number: Int, stamp: Instant)] = []
+    fileprivate(set) var open: [Open] = []
+    fileprivate(set) var broken: [Contradiction] = []
+    fileprivate(set) var returned: [(number: Int, stamp: Instant)] = []
     fileprivate var calls: [Call] = []
     fileprivate var begun = 0
     fileprivate var latest: (number: Int, stamp: Instant)?
@@ -180,28 +180,28 @@ extension TrueTime {
 
 extension TrueTime {
   /// The user, which is the first node, or a shard.
-  package struct SpannerServer: Node {
-    package typealias Request = TrueTime.Request
-    package enum Message: NamedKinds {
+  struct SpannerServer: Node {
+    typealias Request = TrueTime.Request
+    enum Message: NamedKinds {
       case txn(number: Int, key: String)
       case done(number: Int, stamp: Instant)
-      package static var kinds: [String] { ["txn", "done"] }
-      package var kind: Int {
+      static var kinds: [String] { ["txn", "done"] }
+      var kind: Int {
         switch self {
         case .txn: 0
         case .done: 1
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case wait, sync, retry }
-    package struct Disk: Sendable, Readable {
-      package var notebook = Notebook()
-      package var log: [Committed] = []
+    enum Timer: String, CaseIterable, NamedKinds { case wait, sync, retry }
+    struct Disk: Sendable, Readable {
+      var notebook = Notebook()
+      var log: [Committed] = []
       /// The last stamp that was given, even if its transaction was not committed.
-      package var last = Instant.zero
+      var last = Instant.zero
 
       /// The newest entries of the notebook or, without one, of the log.
-      package var fields: [Field] { notebook.begun > 0 ? notebook.fields : logFields }
+      var fields: [Field] { notebook.begun > 0 ? notebook.fields : logFields }
       private var logFields: [Field] {
         let rows = log.suffix(8).map { entry -> [Value] in
           [.text("T\(entry.number)"), .text(entry.key), .text("\(milliseconds(entry.stamp)) ms")]
@@ -214,7 +214,7 @@ extension TrueTime {
       }
     }
     /// A transaction at its shard. It has no stamp while another one has locked its key.
-    package struct Job: Sendable {
+    struct Job: Sendable {
       let number: Int, key: String, user: NodeID
       var stamp: Instant?
       var began = Instant.zero
@@ -223,8 +223,8 @@ extension TrueTime {
 
     let id: NodeID, nodes: [NodeID]
     fileprivate(set) var settings: TrueTime
-    package private(set) var disk: Disk
-    package private(set) var jobs: [Job] = []
+    private(set) var disk: Disk
+    private(set) var jobs: [Job] = []
     /// The reading of the clock at the last sync, and `TT.now()` when it was last used for a stamp.
     private var synced = Instant.zero
     private var interval: (earliest: Instant, latest: Instant)?
@@ -236,7 +236,7 @@ extension TrueTime {
     }
     private var isUser: Bool { id == nodes.first }
 
-    package static let fields: [NodeField<SpannerServer>] = [
+    static let fields: [NodeField<SpannerServer>] = [
       NodeField("interval", .text, "TT.now() of a shard when it last stamped, in ms") { node in
         node.interval.map { .text("\(tenths($0.earliest))..\(tenths($0.latest))") } ?? .none
       },
@@ -253,7 +253,7 @@ extension TrueTime {
         "stamps", .list(.text), "on c: the stamps that it was told, in order; on a shard: its last; in ms"
       ) { node in .list(node.lastStamps.map { .text(tenths($0)) }) },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isBusy = !jobs.isEmpty
       return Badge(isUser ? "USER" : isBusy ? "WAIT" : "SHARD", tone: isBusy ? .waiting : .plain)
     }
@@ -263,7 +263,7 @@ extension TrueTime {
       return Array(given.suffix(4))
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       if isUser {
         ask(again: true, &io)
       } else {
@@ -271,7 +271,7 @@ extension TrueTime {
         io.setTimer(.sync, after: settings.sync)
       }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .retry: ask(again: true, &io)
       case .wait: settle(&io)
@@ -281,7 +281,7 @@ extension TrueTime {
         settle(&io)
       }
     }
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard isUser, nodes.count > 1 else { return io.reply(.none, to: call, .refused) }
       switch request {
       case .commit(let keys):
@@ -295,7 +295,7 @@ extension TrueTime {
         for _ in 0..<count { begin(key, for: disk.notebook.calls.count - 1, &io) }
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .txn(let number, let key): take(number, key, from: sender, &io)
       case .done(let number, let stamp): close(number, stamp, &io)

@@ -13,13 +13,13 @@ import Engine
 /// Source: Parker et al., IEEE TSE 1983, for version vectors; DeCandia et al., "Dynamo", SOSP 2007, 4.4, for
 /// contexts, siblings and merges by clients; Preguiça et al., 2010, for `DottedVersionVector`.
 /// Left out: pruning of vectors.
-package struct VectorKV: System {
-  package enum Rule: String, CaseIterable, Sendable { case vectors, lamport }
-  package var rule = Rule.vectors
-  package var sync = Duration.seconds(1)
+struct VectorKV: System {
+  enum Rule: String, CaseIterable, Sendable { case vectors, lamport }
+  var rule = Rule.vectors
+  var sync = Duration.seconds(1)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "vector-kv", version: 2, title: "A store that keeps both",
     summary: "A, B and C each take writes; version vectors tell which value replaces which.",
     sources: [
@@ -31,17 +31,17 @@ package struct VectorKV: System {
     shape: .ring, nodes: ["A", "B", "C"],
     clients: [Client(name: "P", near: "A"), Client(name: "Q", near: "B")],
     examples: ["read plan", "write plan tea", "write plan cake", "merge plan both"])
-  package static let latency = Duration.milliseconds(30)
+  static let latency = Duration.milliseconds(30)
   /// An acknowledged write may be missing only if a write that knew of it has replaced it.
-  package static let keepsOnlyLastWrite = false
-  package static let hasOrderedReads = false
-  package static let parameters: [Parameter<VectorKV>] = [
+  static let keepsOnlyLastWrite = false
+  static let hasOrderedReads = false
+  static let parameters: [Parameter<VectorKV>] = [
     .choice("rule", \.rule, "which values stay: all that no other knew of, or the one with the larger stamp"),
     .time(
       "sync", \.sync, .milliseconds(100)...(.seconds(60)),
       "how long a replica waits before it sends again what another has not confirmed"),
   ]
-  package static let tables: [Table<VectorKV>] = [
+  static let tables: [Table<VectorKV>] = [
     Table(
       "siblings", "every value that a replica keeps beside another of the same key",
       [
@@ -97,7 +97,7 @@ package struct VectorKV: System {
   ) -> [[Value]] {
     run.replicas.flatMap { replica in (replica.disk?.items ?? []).flatMap { body(replica.id, $0) } }
   }
-  package static let invariants = [
+  static let invariants = [
     Invariant<Server>("of two values that a replica keeps, neither knew of the other") { servers in
       servers.allSatisfy { server in
         server.settings.rule == .lamport
@@ -110,20 +110,20 @@ package struct VectorKV: System {
       }
     },
   ]
-  package static let historyGuarantees = [HistoryGuarantee.lostAcked]
-  package static let eventualInvariants = [
+  static let historyGuarantees = [HistoryGuarantee.lostAcked]
+  static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same values") { servers in
       let first = servers.first?.disk.items.sorted { $0.key < $1.key }.map(\.versions)
       return servers.allSatisfy { $0.disk.items.sorted { $0.key < $1.key }.map(\.versions) == first }
     }
   ]
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
-  package func adjust(_ node: inout Server) { node.settings = self }
+  func adjust(_ node: inout Server) { node.settings = self }
   /// A write counts as held while there is a value that knew of it.
-  package func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     let disks = replicas.compactMap(\.disk)
     return .numbers(
       disks.flatMap(\.written).filter { write in
@@ -134,43 +134,43 @@ package struct VectorKV: System {
   }
 
   /// One value of a key.
-  package struct Version: Versioned, CustomStringConvertible {
-    package let value: String
-    package let clock: DottedVersionVector
+  struct Version: Versioned, CustomStringConvertible {
+    let value: String
+    let clock: DottedVersionVector
     /// The Lamport stamp: one more than any count that its replica had seen.
-    package let count: Int
+    let count: Int
     /// The number of the operation that wrote it.
-    package let call: Int
+    let call: Int
 
     private static func isOlder(_ a: Version, _ b: Version) -> Bool {
       (a.count, a.clock.dot.node) < (b.count, b.clock.dot.node)
     }
     /// Returns the versions that stay under a rule. Their order does not depend on the order of `versions`.
-    package static func latest(of versions: [Version], by rule: Rule) -> [Version] {
+    static func latest(of versions: [Version], by rule: Rule) -> [Version] {
       rule == .vectors ? versions.latest : versions.max(by: isOlder).map { [$0] } ?? []
     }
-    package var description: String { text(.vectors) }
-    package func text(_ rule: Rule) -> String {
+    var description: String { text(.vectors) }
+    func text(_ rule: Rule) -> String {
       rule == .vectors ? "\(value) \(clock)" : "\(value) L\(count)"
     }
   }
 }
 
 extension VectorKV {
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case read(key: String)
     /// `context` is nil if the client has not got any answer about the key.
     case write(key: String, value: String, context: KnownWrites?)
     case merge(key: String, value: String, context: KnownWrites?)
 
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("read", ["KEY"], "answers with all values of the key"),
         Usage("write", ["KEY", "VALUE"], "writes over the values that this client has read or written"),
         Usage("merge", ["KEY", "VALUE"], "reads, and writes over all values of this replica"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       let texts = words.map(\.text)
       let context = texts.count == 5 && texts[3] == Self.contextWord ? KnownWrites(texts[4]) : nil
       switch (texts.first, texts.count) {
@@ -185,16 +185,16 @@ extension VectorKV {
     fileprivate static func context(_ key: String, _ known: KnownWrites) -> Context {
       Context(key: key, words: [Word(contextWord), Word(known.description)])
     }
-    package var contextKey: String? { key }
-    package var effect: Operation.Effect { if case .read = self { .read } else { .write } }
+    var contextKey: String? { key }
+    var effect: Operation.Effect { if case .read = self { .read } else { .write } }
     /// Reads have no key, because the engine would expect them to return all values that were written.
-    package var key: String? {
+    var key: String? {
       switch self {
       case .read: nil
       case .write(let key, _, _), .merge(let key, _, _): key
       }
     }
-    package var input: Value? {
+    var input: Value? {
       switch self {
       case .read: nil
       case .write(_, let value, _), .merge(_, let value, _): .text(value)
@@ -202,44 +202,44 @@ extension VectorKV {
     }
   }
 
-  package struct Server: Node {
-    package typealias Request = VectorKV.Request
-    package enum Message: NamedKinds {
+  struct Server: Node {
+    typealias Request = VectorKV.Request
+    enum Message: NamedKinds {
       /// All versions of a key that the sender holds.
       case copy(key: String, versions: [Version])
       /// The writes that the sender has seen.
       case seen(key: String, vector: KnownWrites)
-      package static var kinds: [String] { ["copy", "seen"] }
-      package var kind: Int {
+      static var kinds: [String] { ["copy", "seen"] }
+      var kind: Int {
         switch self {
         case .copy: 0
         case .seen: 1
         }
       }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case sync }
+    enum Timer: String, CaseIterable, NamedKinds { case sync }
     /// The state of one key on a replica.
-    package struct Item: Sendable {
-      package let key: String
-      package var versions: [Version] = []
+    struct Item: Sendable {
+      let key: String
+      var versions: [Version] = []
       /// The writes that have come here, and those that their writers knew of.
-      package var seen: KnownWrites
+      var seen: KnownWrites
     }
     /// A write that this replica took. The protocol does not use this record; tables and checks do.
-    package struct Written: Sendable {
-      package let key: String, version: Version
+    struct Written: Sendable {
+      let key: String, version: Version
       /// The number of versions that the write knew of and replaced.
-      package let replaced: Int
+      let replaced: Int
     }
-    package struct Disk: Sendable, Readable {
-      package var items: [Item] = []
+    struct Disk: Sendable, Readable {
+      var items: [Item] = []
       /// The key whose versions changed last.
-      package var changedKey = ""
-      package var count = 0
-      package var written: [Written] = []
+      var changedKey = ""
+      var count = 0
+      var written: [Written] = []
 
       /// The versions of each key, the writes that have been seen, and the writes that this replica took.
-      package var fields: [Field] {
+      var fields: [Field] {
         let keys = items.map { item in
           let values = item.versions.enumerated().map { place, version -> [Value] in
             [.text(place == 0 ? "value" : "beside"), .text(version.value), .text(version.clock.description)]
@@ -254,7 +254,7 @@ extension VectorKV {
         ]
       }
 
-      package func versions(of key: String) -> [Version] { items.first { $0.key == key }?.versions ?? [] }
+      func versions(of key: String) -> [Version] { items.first { $0.key == key }?.versions ?? [] }
       fileprivate func agrees(with other: Disk) -> Bool {
         items.allSatisfy { item in
           let theirs = other.versions(of: item.key)
@@ -267,7 +267,7 @@ extension VectorKV {
 
     let id: NodeID, nodes: [NodeID]
     fileprivate(set) var settings: VectorKV
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     /// The writes of each key that each node has confirmed.
     private var confirmed: [[String: KnownWrites]]
     private var isWaiting = false
@@ -278,14 +278,14 @@ extension VectorKV {
     }
     private var peers: [NodeID] { nodes.filter { $0 != id } }
 
-    package static let fields: [NodeField<Server>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField(
         "value", .text, "what it holds of the key that changed here last, with its vector or its stamp"
       ) { node in node.changedVersions.first.map { .text($0.text(node.settings.rule)) } ?? .none },
       NodeField("beside", .text, "the values that are kept beside it") { $0.otherValues },
       NodeField("keys", .int, "how many keys it holds") { .int($0.disk.items.count) },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let isSplit = disk.items.contains { $0.versions.count > 1 }
       return Badge(isSplit ? "BOTH" : disk.items.isEmpty ? "NONE" : "ONE", tone: isSplit ? .waiting : .plain)
     }
@@ -295,10 +295,10 @@ extension VectorKV {
       return others.isEmpty ? .none : .text(others.joined(separator: ", "))
     }
 
-    package mutating func start(_ io: inout Effects<Self>) { copyAgain(&io) }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
+    mutating func start(_ io: inout Effects<Self>) { copyAgain(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .read(let key):
         let versions = disk.versions(of: key)
@@ -311,7 +311,7 @@ extension VectorKV {
         write(key, value, after: known, call, &io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .copy(let key, let versions):
         take(versions, of: key, &io)

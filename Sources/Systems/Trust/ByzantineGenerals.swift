@@ -11,28 +11,28 @@ import Engine
 /// Both algorithms assume that every message arrives in its round, so they survive few faults of the network.
 /// Source: Lamport, Shostak & Pease, The Byzantine Generals Problem, ACM TOPLAS 4(3), 1982.
 /// Left out: the further rounds that more traitors need, and the mathematics of signatures.
-package struct ByzantineGenerals: System {
-  package enum Order: String, CaseIterable, Sendable { case attack, retreat }
-  package enum Traitor: String, CaseIterable, Sendable { case nobody, chief, bob, both }
-  package enum Tie: String, CaseIterable, Sendable { case retreat, attack, obey }
+struct ByzantineGenerals: System {
+  enum Order: String, CaseIterable, Sendable { case attack, retreat }
+  enum Traitor: String, CaseIterable, Sendable { case nobody, chief, bob, both }
+  enum Tie: String, CaseIterable, Sendable { case retreat, attack, obey }
   /// What a traitor tells one lieutenant.
-  package enum Tale: String, CaseIterable, Sendable { case attack, retreat, nothing, random }
-  package var generals = 4
-  package var traitor = Traitor.bob
-  package var toAnn = Tale.random, toBob = Tale.random, toCal = Tale.random
-  package var order = Order.attack
-  package var tie = Tie.retreat
-  package var isSigned = false
+  enum Tale: String, CaseIterable, Sendable { case attack, retreat, nothing, random }
+  var generals = 4
+  var traitor = Traitor.bob
+  var toAnn = Tale.random, toBob = Tale.random, toCal = Tale.random
+  var order = Order.attack
+  var tie = Tie.retreat
+  var isSigned = false
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "generals", version: 1, title: "A traitor among the generals",
     summary: "A chief and its lieutenants must all attack or all retreat. One of them lies.",
     sources: ["Lamport, Shostak & Pease, The Byzantine Generals Problem, ACM TOPLAS 4(3), 1982"],
     leftOut: "the further rounds that more traitors need, and the mathematics of signatures",
     shape: .ring, nodes: ["chief", "ann", "bob", "cal"])
-  package static let latency = Duration.milliseconds(200)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.milliseconds(200)
+  static let parameters: [Parameter<Self>] = [
     .choice("traitor", \.traitor, "who lies: nobody, the chief, bob, or both of them"),
     .choice("to_ann", \.toAnn, "what a traitor tells ann"),
     .choice("to_bob", \.toBob, "what a traitor tells bob"),
@@ -42,34 +42,34 @@ package struct ByzantineGenerals: System {
     .flag("signed", \.isSigned, "whether a word needs the chief's signature"),
     .nodes("generals", \.generals, 3...4, "how many generals there are, with the chief"),
   ]
-  package static let metrics = [
+  static let metrics = [
     Metric<Self>("betrayed", .bool, "whether one loyal general attacks while another retreats", god: true) {
       .bool(!agree($0.replicas.compactMap(\.process)))
     }
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<General>("all loyal lieutenants do the same") { agree($0.filter { !$0.isChief }) },  // IC1
     Invariant<General>("loyal lieutenants obey a loyal chief") { generals in  // IC2
       guard let chief = generals.first(where: \.isChief) else { return true }
       return generals.allSatisfy { agree([chief, $0]) }
     },
   ]
-  package static let progressProperties = [
+  static let progressProperties = [
     ProgressProperty<General>("a general decides", atLeastEvery: .seconds(2)) {
       $0.reduce(0) { $0 + $1.decisions }
     }
   ]
-  package static let survives = [FaultKind.duplicate]
-  package static let settling = Duration.seconds(2)
-  package var unmetAssumption: String? {
+  static let survives = [FaultKind.duplicate]
+  static let settling = Duration.seconds(2)
+  var unmetAssumption: String? {
     generals > 3 || isSigned || traitor == .nobody
       ? nil : "without signatures, one traitor needs four generals"
   }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> General {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> General {
     General(id, nodes, self)
   }
-  package func adjust(_ node: inout General) { node.settings = self }
+  func adjust(_ node: inout General) { node.settings = self }
 
   private static func agree(_ generals: [General]) -> Bool {
     !generals.contains { one in
@@ -95,22 +95,22 @@ package struct ByzantineGenerals: System {
   }
 
   /// What somebody says that the chief has ordered.
-  package struct Claim: Sendable, CustomStringConvertible {
+  struct Claim: Sendable, CustomStringConvertible {
     let battle: Int64, order: Order
     /// The order for which the enclosed signature was made. Only the chief's key makes one.
     let signature: Order?
     var isGenuine: Bool { signature == order }
-    package var description: String { order.rawValue }
+    var description: String { order.rawValue }
   }
 
-  package struct General: Node {
-    package typealias Request = Never
-    package enum Message: NamedKinds {
+  struct General: Node {
+    typealias Request = Never
+    enum Message: NamedKinds {
       case order(Claim), report(Claim)
-      package static var kinds: [String] { ["order", "report"] }
-      package var kind: Int { if case .order = self { 0 } else { 1 } }
+      static var kinds: [String] { ["order", "report"] }
+      var kind: Int { if case .order = self { 0 } else { 1 } }
     }
-    package enum Timer: String, CaseIterable, NamedKinds { case begin, report, decide }
+    enum Timer: String, CaseIterable, NamedKinds { case begin, report, decide }
 
     private let id: NodeID, nodes: [NodeID]
     fileprivate var settings: ByzantineGenerals
@@ -135,7 +135,7 @@ package struct ByzantineGenerals: System {
     private var isLoyal: Bool { (battle == 0 ? settings : rules).isLoyal(id) }
     private var others: [NodeID] { nodes.filter { $0 != id } }
 
-    package static let fields: [NodeField<General>] = [
+    static let fields: [NodeField<General>] = [
       NodeField(
         "heard", .text, "a letter from each other general: A attack, R retreat, X forged, ? nothing"
       ) { $0.isChief ? .none : .text($0.others.map($0.letter).joined(separator: " ")) },
@@ -150,21 +150,21 @@ package struct ByzantineGenerals: System {
         .int($0.tricks.count)
       },
     ]
-    package var badge: Badge { isLoyal ? Badge() : Badge("LIAR", tone: .bad) }
+    var badge: Badge { isLoyal ? Badge() : Badge("LIAR", tone: .bad) }
     private func letter(from general: NodeID) -> String {
       guard let claim = claims[general.index] else { return "?" }
       if rules.isSigned, !claim.isGenuine { return "X" }
       return claim.order == .attack ? "A" : "R"
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       awaitBattle(after: (io.monotonic.microseconds + 900_000) / 1_000_000, &io)
     }
     /// A battle begins a little after the full second, so that each full second shows how one has ended.
     private func awaitBattle(after second: Int64, _ io: inout Effects<Self>) {
       io.setTimer(.begin, after: Instant(microseconds: second * 1_000_000 + 100_000) - io.monotonic)
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .begin:
         (battle, rules) = (io.monotonic.microseconds / 1_000_000 + 1, settings)
@@ -179,7 +179,7 @@ package struct ByzantineGenerals: System {
       case .decide: decide(&io)
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .order(let claim), .report(let claim):
         if claim.battle == battle, decision == nil { claims[sender.index] = claim }

@@ -11,14 +11,14 @@ import Engine
 /// Source: the attacker is that of Dolev & Yao, 1983, who here can also flip bits. Encrypt-then-MAC is from
 /// Bellare & Namprempre, 2000. The numbers are those of RFC 4303, 3.4.3, with a window of one.
 /// Left out: key exchange, receipts, and strong cryptography: the cipher and the MAC are toys.
-package struct SecureChannel: System {
-  package enum Protection: String, CaseIterable, Sendable { case plain, encrypted, mac, numbered }
-  package var protection = Protection.numbered
-  package var macCoversNumber = true
-  package var persist = true
+struct SecureChannel: System {
+  enum Protection: String, CaseIterable, Sendable { case plain, encrypted, mac, numbered }
+  var protection = Protection.numbered
+  var macCoversNumber = true
+  var persist = true
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "secure-channel", version: 1, title: "An attacker on the line",
     summary: "ana sends orders to her bank. eve carries them, and can read, change and repeat them.",
     sources: [
@@ -28,13 +28,13 @@ package struct SecureChannel: System {
     ],
     leftOut: "key exchange, receipts, and strong cryptography: the cipher and the MAC are toys",
     shape: .row, nodes: ["ana", "eve", "bank"], examples: ["pay 100", "flip 128", "renumber", "send"])
-  package static let latency = Duration.milliseconds(100)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.milliseconds(100)
+  static let parameters: [Parameter<Self>] = [
     .choice("protection", \.protection, "how orders are protected; each level includes those before it"),
     .flag("mac_number", \.macCoversNumber, "whether the MAC also covers the number of the order"),
     .flag("persist", \.persist, "whether the bank keeps the highest number on its disk"),
   ]
-  package static let metrics: [Metric<Self>] = [
+  static let metrics: [Metric<Self>] = [
     Metric("altered", .int, "payments of an amount that was not ordered", god: true) {
       .int($0.replicas.last?.disk?.altered ?? 0)
     },
@@ -42,29 +42,29 @@ package struct SecureChannel: System {
       .int($0.replicas.last?.disk?.repeated ?? 0)
     },
   ]
-  package static let invariants: [Invariant<Party>] = [
+  static let invariants: [Invariant<Party>] = [
     Invariant("nobody on the line can read an amount") { $0.allSatisfy { $0.copy?.isEncrypted ?? true } },
     Invariant("the bank pays only amounts that were ordered") { $0.allSatisfy { $0.disk.altered == 0 } },
     Invariant("the bank pays no order twice") { $0.allSatisfy { $0.disk.repeated == 0 } },
   ]
-  package static let survives = FaultKind.allCases.filter { $0 == .corrupt || FaultKind.usual.contains($0) }
-  package static let damage: Damage<Party>? = { content, random in
+  static let survives = FaultKind.allCases.filter { $0 == .corrupt || FaultKind.usual.contains($0) }
+  static let damage: Damage<Party>? = { content, random in
     guard case .message(.order(var order)) = content else { return content }
     order.bits ^= UInt8(1) << random.below(8)
     return .message(.order(order))
   }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Party.Disk>) -> Party {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Party.Disk>) -> Party {
     let role: Party.Role = id == nodes.last ? .bank : id == nodes.first ? .customer : .attacker
     guard case .restart(let disk) = power else { return Party(role, self, Party.Disk()) }
     return Party(role, self, disk)
   }
-  package func adjust(_ node: inout Party) { node.settings = self }
+  func adjust(_ node: inout Party) { node.settings = self }
 }
 
 extension SecureChannel {
   /// An order as it travels on the line.
-  package struct Order: Sendable, Readable {
+  struct Order: Sendable, Readable {
     var bits: UInt8, number: Int
     /// Makes the key stream differ from order to order; nil if the amount is not encrypted.
     var nonce: UInt64?
@@ -73,7 +73,7 @@ extension SecureChannel {
     let intent: (number: Int, amount: UInt8)
 
     var isEncrypted: Bool { nonce != nil }
-    package var fields: [Field] {
+    var fields: [Field] {
       let open = [Field(name: "bits", value: binary(bits)), Field(name: "number", value: .int(number))]
       guard let mac else { return open }
       return open + [Field(name: "mac", value: .text(String(mac >> 48, radix: 16)))]
@@ -111,9 +111,9 @@ extension SecureChannel {
     return order.bits ^ keyStream(for: order)
   }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case pay(UInt8), flip(UInt8), renumber, send
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("pay", ["VALUE"], "the customer orders a payment of up to 255"),
         Usage("flip", ["BIT"], "the attacker flips the bit of her copy that is worth 1, 2, 4, ... or 128"),
@@ -121,7 +121,7 @@ extension SecureChannel {
         Usage("send", [], "the attacker sends her copy to the bank"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       let byte = words.last.flatMap { UInt8($0.text) }
       switch (words.first?.text, words.count, byte) {
       case ("pay", 2, let amount?): self = .pay(amount)
@@ -131,39 +131,39 @@ extension SecureChannel {
       default: return nil
       }
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
-  package struct Party: Node {
-    package typealias Request = SecureChannel.Request
+  struct Party: Node {
+    typealias Request = SecureChannel.Request
     enum Role { case customer, attacker, bank }
     private enum Verdict: String { case ok, forged, old }
-    package enum Message: NamedKinds {
+    enum Message: NamedKinds {
       case order(Order)
-      package static var kinds: [String] { ["order"] }
-      package var kind: Int { 0 }
+      static var kinds: [String] { ["order"] }
+      var kind: Int { 0 }
     }
-    package struct Timer: Hashable, NamedKinds {
-      package static var kinds: [String] { [] }
-      package var kind: Int { 0 }
+    struct Timer: Hashable, NamedKinds {
+      static var kinds: [String] { [] }
+      var kind: Int { 0 }
     }
-    package struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Readable {
       /// The highest number that the customer has used, or that the bank has paid.
       var number = 0
       var paid: [Value] = []
       /// For the promises only: which orders were paid, and how many payments were wrong.
       var settled: Set<Int> = []
       var altered = 0, repeated = 0
-      package var fields: [Field] {
+      var fields: [Field] {
         [Field(name: "number", value: .int(number)), Field(name: "paid", value: .list(paid))]
       }
     }
 
     private let role: Role
     fileprivate var settings: SecureChannel
-    package private(set) var disk: Disk
+    private(set) var disk: Disk
     fileprivate private(set) var copy: Order?
     /// The same as `Disk.number`, in memory.
     private var number: Int
@@ -173,7 +173,7 @@ extension SecureChannel {
     init(_ role: Role, _ settings: SecureChannel, _ disk: Disk) {
       (self.role, self.settings, self.disk, number) = (role, settings, disk, disk.number)
     }
-    package static let fields: [NodeField<Party>] = [
+    static let fields: [NodeField<Party>] = [
       NodeField("bits", .text, "the latest amount in binary, as this node sees it") {
         ($0.copy?.bits ?? $0.amount).map(SecureChannel.binary) ?? .none
       },
@@ -193,11 +193,11 @@ extension SecureChannel {
         "verdict", .symbol(["ok", "forged", "old"]), "of the bank: how it judged the latest order"
       ) { node in node.verdict.map { .text($0.rawValue) } ?? .none },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       Badge(role == .attacker ? "YOU" : "", tone: disk.altered + disk.repeated > 0 ? .bad : .plain)
     }
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch (role, request) {
       case (.customer, .pay(let amount)):
         self.amount = amount
@@ -211,7 +211,7 @@ extension SecureChannel {
       }
       io.reply(role == .attacker && copy == nil ? .text("no copy yet") : .none, to: call)
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       guard case .order(let order) = message else { return }
       if role == .bank { return judge(order, &io) }
       copy = order

@@ -12,13 +12,13 @@ import Engine
 /// Source: Hardy, The Confused Deputy, 1988; least privilege is from Saltzer & Schroeder, 1975; the subject,
 /// scope and expiry of a token are as in RFC 9068.
 /// Left out: logging in, audiences, revocation, and cryptography: names and tokens cannot be forged here.
-package struct ServiceIdentity: System {
-  package enum Check: String, CaseIterable, Sendable { case nothing, caller, token, scoped }
-  package var check = Check.scoped
-  package var lifetime = Duration.seconds(3)
+struct ServiceIdentity: System {
+  enum Check: String, CaseIterable, Sendable { case nothing, caller, token, scoped }
+  var check = Check.scoped
+  var lifetime = Duration.seconds(3)
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "service-identity", version: 1, title: "An intruder among the services",
     summary: "billing keeps card numbers. An intruder in recs asks the other services for them.",
     sources: [
@@ -31,26 +31,26 @@ package struct ServiceIdentity: System {
     examples: [
       "home ana", "account ana", "ask profile card ana", "ask billing card ana", "ask profile films ana",
     ])
-  package static let latency = Duration.milliseconds(100)
-  package static let parameters: [Parameter<Self>] = [
+  static let latency = Duration.milliseconds(100)
+  static let parameters: [Parameter<Self>] = [
     .choice("check", \.check, "what a service checks; each level includes those before it"),
     .time("lifetime", \.lifetime, .seconds(1)...(.seconds(3_600)), "how long a token is good"),
   ]
-  package static let invariants: [Invariant<Service>] = [
+  static let invariants: [Invariant<Service>] = [
     Invariant("recs never learns a card number") { $0.allSatisfy(\.cards.isEmpty) }
   ]
   /// A service whose clock is ahead by more than `lifetime` denies every honest question.
-  package static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let survives = FaultKind.usual.filter { $0 != .clock }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Service {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Service {
     Service(Role(id), nodes: nodes, settings: self)
   }
-  package func adjust(_ node: inout Service) { node.settings = self }
+  func adjust(_ node: inout Service) { node.settings = self }
 }
 
 extension ServiceIdentity {
   /// The services in the order of their nodes. Further nodes have nothing to do.
-  package enum Role: String, CaseIterable, Sendable {
+  enum Role: String, CaseIterable, Sendable {
     case gateway, recs, profile, billing
 
     init?(_ id: NodeID) {
@@ -67,10 +67,10 @@ extension ServiceIdentity {
       }
     }
   }
-  package enum User: String, Sendable { case ana, ben }
-  package enum Topic: String, Sendable { case films, card }
+  enum User: String, Sendable { case ana, ben }
+  enum Topic: String, Sendable { case films, card }
   /// What was wrong with a question.
-  package enum Denial: String, Sendable { case caller, token, time, scope, topic }
+  enum Denial: String, Sendable { case caller, token, time, scope, topic }
 
   /// The gateway's word that a user has asked for something.
   struct Token: Sendable {
@@ -79,12 +79,12 @@ extension ServiceIdentity {
     let scope: Topic?
     let expiry: Instant
   }
-  package struct Question: Sendable, CustomStringConvertible {
+  struct Question: Sendable, CustomStringConvertible {
     let topic: Topic, user: User, token: Token?
     /// The way back for the answer. It stands for the open connections, so no check may look at it.
     let call: CallID
     var waiting: [NodeID] = []
-    package var description: String { "\(user.rawValue)'s \(topic.rawValue)" }
+    var description: String { "\(user.rawValue)'s \(topic.rawValue)" }
   }
 
   private var hasTokens: Bool { check == .token || check == .scoped }
@@ -98,17 +98,17 @@ extension ServiceIdentity {
     return check == .scoped && token.scope != question.topic ? .scope : nil
   }
 
-  package enum Request: ClientRequest {
+  enum Request: ClientRequest {
     case page(Topic, User)
     case ask(Role, Topic, User)
-    package static var usages: [Usage] {
+    static var usages: [Usage] {
       [
         Usage("home", ["USER"], "at the gateway: ana or ben opens the page that recommends films"),
         Usage("account", ["USER"], "at the gateway: ana or ben opens the page that shows their card"),
         Usage("ask", ["SERVICE", "TOPIC", "USER"], "at recs: the intruder asks for a user's card or films"),
       ]
     }
-    package init?(words: [Word]) {
+    init?(words: [Word]) {
       guard let last = words.last, let user = User(rawValue: last.text) else { return nil }
       switch (words[0].text, words.count) {
       case ("home", 2): self = .page(.films, user)
@@ -120,17 +120,17 @@ extension ServiceIdentity {
       default: return nil
       }
     }
-    package var effect: Operation.Effect { .none }
-    package var key: String? { nil }
-    package var input: Value? { nil }
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
   }
 
-  package struct Service: Node {
-    package typealias Request = ServiceIdentity.Request
-    package enum Message: NamedKinds {
+  struct Service: Node {
+    typealias Request = ServiceIdentity.Request
+    enum Message: NamedKinds {
       case get(Question), data(Question, String), denied(Question, bad: Denial)
-      package static var kinds: [String] { ["get", "data", "denied"] }
-      package var kind: Int {
+      static var kinds: [String] { ["get", "data", "denied"] }
+      var kind: Int {
         switch self {
         case .get: 0
         case .data: 1
@@ -138,10 +138,10 @@ extension ServiceIdentity {
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case timeout(CallID)
-      package static var kinds: [String] { ["timeout"] }
-      package var kind: Int { 0 }
+      static var kinds: [String] { ["timeout"] }
+      var kind: Int { 0 }
     }
 
     private let role: Role?, nodes: [NodeID]
@@ -156,7 +156,7 @@ extension ServiceIdentity {
     init(_ role: Role?, nodes: [NodeID], settings: ServiceIdentity) {
       (self.role, self.nodes, self.settings) = (role, nodes, settings)
     }
-    package static let fields: [NodeField<Service>] = [
+    static let fields: [NodeField<Service>] = [
       NodeField("page", .text, "of the gateway: whether the latest page could be shown") { $0.page },
       NodeField("cards", .list(.text), "of recs: the users whose card numbers the intruder has") {
         list($0.cards)
@@ -177,14 +177,14 @@ extension ServiceIdentity {
         node.shownToken.map { .time($0.expiry - Instant.zero) } ?? .none
       },
     ]
-    package var badge: Badge { Badge(role == .recs ? "YOU" : "", tone: cards.isEmpty ? .plain : .bad) }
+    var badge: Badge { Badge(role == .recs ? "YOU" : "", tone: cards.isEmpty ? .plain : .bad) }
     private var shownToken: Token? { denial == nil || denial == .time ? tokens.last : nil }
     private static func list(_ users: [User]) -> Value {
       users.isEmpty ? .none : .list(users.map { .text($0.rawValue) })
     }
     private static func text(_ word: String?) -> Value { word.map(Value.text) ?? .none }
 
-    package mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       io.setTimer(.timeout(call), after: .seconds(1))
       switch (role, request) {
       case (.gateway, .page(let topic, let user)):
@@ -202,10 +202,10 @@ extension ServiceIdentity {
         io.reply(.none, to: call, .refused)
       }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       if case .timeout(let call) = timer { finish(call, .none, .timeout, &io) }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .get(var question):
         question.waiting.append(sender)

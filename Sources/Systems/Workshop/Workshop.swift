@@ -10,16 +10,16 @@ import Engine
 /// Source: the quorums are those of Attiya, Bar-Noy & Dolev, JACM 1995. The choice between waiting and old
 /// data is that of Abadi, IEEE Computer 2012. The breaker is that of Nygard, Release It!, 2007.
 /// Left out: lost disks, transactions over several keys, and changes of the design while it runs.
-package struct Workshop: System {
-  package enum Copying: String, CaseIterable, Sendable { case async, quorum }
+struct Workshop: System {
+  enum Copying: String, CaseIterable, Sendable { case async, quorum }
   /// The promise that the builder expects to break.
-  package enum Bet: String, CaseIterable, Sendable { case unsaid, nothing, answers, data, speed, trust }
-  package var brief = Brief.bank
-  package var servers = 1, replicas = 1, shards = 1
-  package var copying = Copying.quorum
-  package var balancer = false, cache = false, breaker = false, queue = false, identity = false
-  package var bet = Bet.unsaid
-  package var crashes = false
+  enum Bet: String, CaseIterable, Sendable { case unsaid, nothing, answers, data, speed, trust }
+  var brief = Brief.bank
+  var servers = 1, replicas = 1, shards = 1
+  var copying = Copying.quorum
+  var balancer = false, cache = false, breaker = false, queue = false, identity = false
+  var bet = Bet.unsaid
+  var crashes = false
 
   /// When the load rises, when the last user has come, and when the test is over, in microseconds.
   static let rush: Int64 = 60_000_000, closing: Int64 = 117_000_000, end: Int64 = 120_000_000
@@ -28,8 +28,8 @@ package struct Workshop: System {
   /// The seconds at which the furnace in the east becomes too hot.
   static let fires: [Int64] = [34, 94]
 
-  package init() {}
-  package static let description = SystemDescription(
+  init() {}
+  static let description = SystemDescription(
     name: "workshop", version: 1, title: "A system of your own",
     summary: "Choose parts within a budget. Then a monkey and a rush of users try them for two minutes.",
     sources: [
@@ -40,8 +40,8 @@ package struct Workshop: System {
     leftOut: "lost disks, transactions over several keys, and changes of the design while it runs",
     shape: .regions,
     nodes: ["users1", "users2", "web1", "web2", "web3", "web4", "a1", "a2", "a3", "b1", "b2", "b3", "monkey"])
-  package static let latency = Duration.milliseconds(2)
-  package static let parameters: [Parameter<Workshop>] = design.map(\.beforeStart)
+  static let latency = Duration.milliseconds(2)
+  static let parameters: [Parameter<Workshop>] = design.map(\.beforeStart)
   private static let design: [Parameter<Workshop>] = [
     .choice("brief", \.brief, "what you build, with its promises and its budget"),
     .count("servers", \.servers, 1...4, "web servers, in the west and the east in turn; 2 coins each"),
@@ -57,7 +57,7 @@ package struct Workshop: System {
     .flag("crashes", \.crashes, "whether a monkey crashes a machine ten times in two minutes"),
     .choice("bet", \.bet, "your prediction: a promise that this design will break, or nothing"),
   ]
-  package static let series: [Series<Workshop>] = [
+  static let series: [Series<Workshop>] = [
     Series("answered", "requests that were answered", unit: .perSecond, chart: "Requests") {
       $0.eachSecond(isAnswered: true)
     },
@@ -65,7 +65,7 @@ package struct Workshop: System {
       $0.eachSecond(isAnswered: false)
     },
   ]
-  package static let invariants = [
+  static let invariants = [
     Invariant<Machine>("a bank never shows an old balance or loses a new one") { machines in
       // The users come first, unless they are down.
       guard machines.count >= 2, machines[0].design.brief == .bank else { return true }
@@ -78,27 +78,27 @@ package struct Workshop: System {
     },
   ]
   /// The audit compares the times of both regions, so it needs clocks that do not drift.
-  package static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let survives = FaultKind.usual.filter { $0 != .clock }
 
   /// In coins.
   var cost: Int {
     2 * (servers + replicas * shards) + [balancer, cache, breaker, queue, identity].count { $0 }
   }
 
-  package func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Machine.Disk>) -> Machine {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Machine.Disk>) -> Machine {
     // With other nodes than the usual ones, nobody would know whom to ask.
     var machine = Machine(role: nodes.count == Role.all.count ? Role.all[id.index] : nil, design: self)
     if case .restart(let disk) = power { machine.restore(disk) }
     return machine
   }
-  package func adjust(_ node: inout Machine) { node.design = self }
+  func adjust(_ node: inout Machine) { node.design = self }
 }
 
 // MARK: Who stands where
 
 extension Workshop {
   /// What a node does. Those with an even index stand in the west, the others in the east.
-  enum Role: Hashable, Sendable {
+  enum Role: Equatable, Sendable {
     case users(Int), server(Int), store(shard: Int, replica: Int), monkey
 
     /// In the order of the nodes.

@@ -3,7 +3,7 @@ import Engine
 // What a workshop is asked to build, and how its promises are measured.
 
 extension Workshop {
-  package enum Brief: String, CaseIterable, Sendable {
+  enum Brief: String, CaseIterable, Sendable {
     case bank, chat, video, sensors
 
     var budget: Int {
@@ -152,7 +152,7 @@ extension Workshop {
     }
   }
 
-  package static let metrics: [Metric<Workshop>] = [
+  static let metrics: [Metric<Workshop>] = [
     Metric("cost", .int, "the price of all parts, in coins") { .int($0.system.cost) },
     Metric("budget", .int, "how many coins the brief allows") { .int($0.system.brief.budget) },
     Metric("story", .text, "what the users of the brief do") { .text($0.system.brief.story) },
@@ -185,7 +185,7 @@ extension Workshop {
     FieldSchema("got", .any, "what was measured so far"),
     FieldSchema("kept", .bool, "whether that is enough"),
   ]
-  package static let tables: [Table<Workshop>] = [
+  static let tables: [Table<Workshop>] = [
     Table("promises", "the promises of the brief in short", [columns[0], columns[2], columns[3]]) { run in
       run.report.filter { $0[0] != .text("") }.map { [$0[0], $0[2], $0[3]] }
     },

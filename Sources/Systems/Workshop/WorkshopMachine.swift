@@ -4,36 +4,36 @@ import Engine
 
 extension Workshop {
   /// Orders the writes to one key. The number of the request decides between equal counters.
-  package struct Version: Comparable, Sendable {
+  struct Version: Comparable, Sendable {
     let counter: Int, request: Int
     static let zero = Version(counter: 0, request: 0)
-    package static func < (a: Version, b: Version) -> Bool { (a.counter, a.request) < (b.counter, b.request) }
+    static func < (a: Version, b: Version) -> Bool { (a.counter, a.request) < (b.counter, b.request) }
   }
   /// The write that a writer had read before: the post to which it replies.
   struct Cause: Sendable { let key: Int, version: Version }
   /// What a key holds. The version stands for the value, because no two writes have the same one.
-  package struct Entry: Sendable, CustomStringConvertible {
+  struct Entry: Sendable, CustomStringConvertible {
     let key: Int
     var version = Version.zero
     var cause: Cause?
-    package var description: String { "k\(key):v\(version.counter)" }
+    var description: String { "k\(key):v\(version.counter)" }
 
     func overwritten(by request: UserRequest) -> Entry {
       Entry(
         key: key, version: Version(counter: version.counter + 1, request: request.id), cause: request.cause)
     }
   }
-  package struct UserRequest: Sendable, CustomStringConvertible {
+  struct UserRequest: Sendable, CustomStringConvertible {
     /// Even in the west, odd in the east.
     let id: Int
     let key: Int, isWrite: Bool, isForged: Bool, cause: Cause?
     /// The newest version of the key to which the user has seen a reply.
     let expected: Version
     var region: Int { id % 2 }
-    package var description: String { "\(isWrite ? "write" : "read") k\(key)" }
+    var description: String { "\(isWrite ? "write" : "read") k\(key)" }
   }
   /// Where an answer came from, or why there was none.
-  package enum Outcome: CaseIterable, Sendable {
+  enum Outcome: CaseIterable, Sendable {
     case quorum, replica, cached, queued
     case noServer, serverFull, serverSilent, noStore, storeFull, denied
 
@@ -55,10 +55,10 @@ extension Workshop {
   }
 
   /// One node. It runs only the part that its role names.
-  package struct Machine: Node {
-    package typealias Request = Never
+  struct Machine: Node {
+    typealias Request = Never
     /// A number is that of a user's request.
-    package enum Message: NamedKinds {
+    enum Message: NamedKinds {
       case ask(UserRequest), accept(Int), answer(Int, Outcome, Entry)
       /// With `async`, the store carries out a write at once. With `quorum`, it only says what it holds.
       case lookup(UserRequest), found(Int, Entry), busy(Int)
@@ -66,10 +66,10 @@ extension Workshop {
       /// A piece of a log from an index on, and how much of that log has arrived.
       case ship(from: Int, [Entry]), shipped(Int)
 
-      package static let kinds = [
+      static let kinds = [
         "ask", "accept", "answer", "lookup", "found", "busy", "put", "saved", "ship", "shipped",
       ]
-      package var kind: Int {
+      var kind: Int {
         switch self {
         case .ask: 0
         case .accept: 1
@@ -84,10 +84,10 @@ extension Workshop {
         }
       }
     }
-    package enum Timer: Hashable, NamedKinds {
+    enum Timer: Hashable, NamedKinds {
       case arrive, timeout(Int), done, flush, strike
-      package static let kinds = ["arrive", "timeout", "done", "flush", "strike"]
-      package var kind: Int {
+      static let kinds = ["arrive", "timeout", "done", "flush", "strike"]
+      var kind: Int {
         switch self {
         case .arrive: 0
         case .timeout: 1
@@ -97,9 +97,9 @@ extension Workshop {
         }
       }
     }
-    package struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Readable {
       let asked: Int, entries: [Int: Entry], outbox: Outbox
-      package var fields: [Field] {
+      var fields: [Field] {
         [Field(name: "keys", value: .int(entries.count)), Field(name: "log", value: .int(outbox.log.count))]
       }
     }
@@ -112,20 +112,20 @@ extension Workshop {
     private var spared: [NodeID] = []
 
     init(role: Role?, design: Workshop) { (self.role, self.design) = (role, design) }
-    package var disk: Disk { Disk(asked: users.asked, entries: store.entries, outbox: outbox) }
+    var disk: Disk { Disk(asked: users.asked, entries: store.entries, outbox: outbox) }
     mutating func restore(_ disk: Disk) {
       (users.asked, store.entries, outbox) = (disk.asked, disk.entries, disk.outbox)
     }
-    package mutating func keepMeasures(of last: Machine) { users.keepMeasures(of: last.users) }
+    mutating func keepMeasures(of last: Machine) { users.keepMeasures(of: last.users) }
 
-    package static let fields: [NodeField<Machine>] = [
+    static let fields: [NodeField<Machine>] = [
       NodeField("served", .int, "requests that were answered") { $0.served },
       NodeField("failed", .int, "of users: requests without an answer") {
         if case .users = $0.role { .int($0.users.failed) } else { .none }
       },
       NodeField("load", .int, "requests that are not over, and writes that a queue still holds") { $0.load },
     ]
-    package var badge: Badge {
+    var badge: Badge {
       let text =
         switch role {
         case .users where users.isFailing: "FAIL"
@@ -150,7 +150,7 @@ extension Workshop {
       }
     }
 
-    package mutating func start(_ io: inout Effects<Self>) {
+    mutating func start(_ io: inout Effects<Self>) {
       switch role {
       case .users: users.expectNext(&io)
       case .server, .store: outbox.restart(&io)
@@ -160,7 +160,7 @@ extension Workshop {
       case nil: io.note("does nothing, because a workshop needs its \(Role.all.count) usual nodes")
       }
     }
-    package mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch (role, timer) {
       case (.users(let region), .arrive): users.arrive(in: region, design, &io)
       case (.users, .timeout(let id)): users.timeOut(id, &io)
@@ -175,7 +175,7 @@ extension Workshop {
       default: break
       }
     }
-    package mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch (role, message) {
       case (_, .shipped(let count)): outbox.confirm(count, by: sender)
       case (.users, _): users.receive(message, &io)

@@ -1,4 +1,5 @@
 import App
+import Drawing
 
 /// `netsplit help keys`: the keys of `CommandTable`, and what they are for.
 enum KeysHelp {

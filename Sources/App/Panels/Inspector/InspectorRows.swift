@@ -1,3 +1,4 @@
+import Drawing
 import Engine
 import TUI
 import Wording
@@ -14,7 +15,7 @@ struct InspectorRow {
     case blank
   }
   /// What of a node the row tells, so that it can be asked why.
-  enum Subject: Hashable { case field(String), disk(String), timer(String), condition, clock, lamport }
+  enum Subject: Equatable { case field(String), disk(String), timer(String), condition, clock, lamport }
   var body: Body
   var subject: Subject?
   init(_ body: Body, _ subject: Subject? = nil) { (self.body, self.subject) = (body, subject) }
@@ -57,7 +58,7 @@ struct InspectorDetails: Sendable {
 }
 
 /// What a node believes, held against what is true.
-struct BeliefCheck: Hashable, Sendable {
+struct BeliefCheck: Equatable, Sendable {
   let field: String, sentence: String, isTrue: Bool
 
   static func all(of id: NodeID, in scene: Scene, _ fields: [FieldSchema]) -> [BeliefCheck] {

@@ -1,3 +1,4 @@
+import Drawing
 import TUI
 
 /// The lesson: a heading, some prose, and the one thing to do, with the keys for it in the frame.

@@ -1,3 +1,5 @@
+import Conditions
+import Drawing
 import Engine
 import Lessons
 import TUI

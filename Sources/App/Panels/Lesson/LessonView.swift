@@ -5,10 +5,10 @@ import TUI
 import Wording
 
 /// What a learner sees of a lesson now, as plain words and marks. Texts carry `**strong**` and `` `code` ``.
-package struct LessonView: Hashable, Sendable {
+package struct LessonView: Equatable, Sendable {
   /// A question before it is committed, after it, and when it is scored.
-  package struct Quiz: Hashable, Sendable {
-    package struct Option: Hashable, Sendable {
+  package struct Quiz: Equatable, Sendable {
+    package struct Option: Equatable, Sendable {
       package var text: String, reason: String
       package var isRight: Bool
       package init(_ text: String, reason: String, isRight: Bool = false) {
@@ -41,18 +41,18 @@ package struct LessonView: Hashable, Sendable {
     }
     var isRight: Bool { picked.map { options.indices.contains($0 - 1) && options[$0 - 1].isRight } ?? false }
   }
-  package struct Part: Hashable, Sendable {
+  package struct Part: Equatable, Sendable {
     package var label: String, holds: Bool
     package init(_ label: String, _ holds: Bool) { (self.label, self.holds) = (label, holds) }
   }
   /// A run that plays by itself: how far it is (0 to 1), and where it ends.
-  package struct Run: Hashable, Sendable {
+  package struct Run: Equatable, Sendable {
     package var name: String, progress: Double, end: String
     /// Why it has paused by itself, where it is now.
     package var pause: String?
   }
   /// A run that is played again with another rule, as soon as there is a run of that name.
-  package struct Replay: Hashable, Sendable { package var run: String, command: String, isReady: Bool }
+  package struct Replay: Equatable, Sendable { package var run: String, command: String, isReady: Bool }
 
   /// The titles of the lesson and of its step.
   package var lesson: String, title: String

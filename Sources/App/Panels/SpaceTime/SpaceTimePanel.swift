@@ -1,3 +1,5 @@
+import Conditions
+import Drawing
 import Engine
 import Lessons
 import TUI
@@ -46,7 +48,7 @@ struct SpaceTimePanel: Panel {
   private var asked = EventFinder()
 
   /// A state of the run that is shown.
-  private struct RunPosition: Hashable, Sendable {
+  private struct RunPosition: Equatable, Sendable {
     var now: Instant, traceCount: Int
     init(_ world: any World) { (now, traceCount) = (world.now, world.traceCount) }
   }
@@ -345,12 +347,5 @@ extension SpaceTimePanel {
     let more = chain.count > 3 ? " and \(chain.count - 3) more" : ""
     let (from, to) = order == .before ? ("A", "B") : ("B", "A")
     return "\(names): \(shown)\(more) \(chain.count == 1 ? "carries" : "carry") what \(from) did to \(to)."
-  }
-}
-
-extension World {
-  /// The event, where it is one of this run and has happened.
-  func present(_ event: TraceEvent) -> TraceEvent? {
-    event.index < traceCount && traceEvent(event.index) == event ? event : nil
   }
 }
