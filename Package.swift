@@ -18,8 +18,8 @@ let strictC: [CSetting] =
 let specialised: [SwiftSetting] =
   strict + [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
 
-/// Settings for tests and for the verbs of the command line. They only call modules that are optimised, so
-/// optimising them as well takes a minute of the release build and saves nothing.
+/// Settings for tests, and for code that runs once for a verb, a key or a page. Optimising takes four fifths
+/// of the time to compile. What runs for each event or each cell stands in the other modules.
 let unoptimised: [SwiftSetting] = strict + [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 let package = Package(
@@ -60,7 +60,7 @@ let package = Package(
       dependencies: [
         "Sessions", "Engine", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
-      swiftSettings: strict),
+      swiftSettings: unoptimised),
     .target(
       name: "Benchmarks",
       dependencies: [

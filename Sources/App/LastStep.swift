@@ -137,27 +137,6 @@ struct ValueDifference {
   var isEmpty: Bool { text.isEmpty || text == "-" }
 }
 
-extension String {
-  var capitalisedFirst: String { prefix(1).uppercased() + dropFirst() }
-
-  /// As much as fits, up to the end of a word outside of brackets, and the sign that there is more.
-  func cut(to width: Int) -> String {
-    guard columns > width else { return self }
-    var depth = 0, end: Index?
-    var column = 0
-    for index in indices {
-      guard column + 2 <= width else { break }
-      if self[index] == " ", depth == 0 { end = index }
-      if "([".contains(self[index]) { depth += 1 }
-      if ")]".contains(self[index]) { depth = max(0, depth - 1) }
-      column += 1
-    }
-    guard let end, end > startIndex else { return fitted(to: width) }
-    let kept = self[..<end]
-    return kept.hasSuffix(",") || kept.hasSuffix(":") ? kept.dropLast() + " …" : kept + " …"
-  }
-}
-
 extension Play {
   /// Whether what happens is told line by line, so that the status needs no second account of it: then there
   /// is no screen.

@@ -345,6 +345,13 @@ struct Reading {
   }
 }
 
+extension [Evaluator] {
+  /// Updates the state of each evaluator with the current world.
+  package mutating func observe(_ world: any World, evidence: LearnerState = LearnerState()) {
+    for index in indices { self[index].observe(world, evidence: evidence) }
+  }
+}
+
 /// Evaluates several conditions during the same run.
 package struct FollowedConditions: Observer {
   package private(set) var evaluators: [Evaluator]
@@ -353,7 +360,5 @@ package struct FollowedConditions: Observer {
     evaluators = conditions.map(Evaluator.init)
     self.evidence = evidence
   }
-  package mutating func observe(_ world: any World) {
-    for index in evaluators.indices { evaluators[index].observe(world, evidence: evidence) }
-  }
+  package mutating func observe(_ world: any World) { evaluators.observe(world, evidence: evidence) }
 }

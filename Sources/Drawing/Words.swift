@@ -1,4 +1,5 @@
 import Engine
+import TUI
 import Wording
 
 /// A list in one line: its items where there is room, else a mark for each and the newest in words.
@@ -65,5 +66,26 @@ struct MessageLabels {
     let value = first.words, labelled = first.label.map { "\($0)=\(value)" } ?? value
     let both = "\(kind) \(labelled)\(copy)"
     return preferringValue ? [value + copy, both, kind + copy] : [both, kind + copy, labelled + copy]
+  }
+}
+
+extension String {
+  package var capitalisedFirst: String { prefix(1).uppercased() + dropFirst() }
+
+  /// As much as fits, up to the end of a word outside of brackets, and the sign that there is more.
+  package func cut(to width: Int) -> String {
+    guard columns > width else { return self }
+    var depth = 0, end: Index?
+    var column = 0
+    for index in indices {
+      guard column + 2 <= width else { break }
+      if self[index] == " ", depth == 0 { end = index }
+      if "([".contains(self[index]) { depth += 1 }
+      if ")]".contains(self[index]) { depth = max(0, depth - 1) }
+      column += 1
+    }
+    guard let end, end > startIndex else { return fitted(to: width) }
+    let kept = self[..<end]
+    return kept.hasSuffix(",") || kept.hasSuffix(":") ? kept.dropLast() + " …" : kept + " …"
   }
 }

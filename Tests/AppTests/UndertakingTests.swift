@@ -113,7 +113,8 @@ import Testing
   }
 
   @Test func `a frame reads no more of a long run than of a short one`() throws {
-    let short = try reads(after: Instant.zero + .seconds(60)), long = try reads(after: Instant.zero + .seconds(600))
+    let short = try reads(after: Instant.zero + .seconds(60)),
+      long = try reads(after: Instant.zero + .seconds(600))
     for (panel, count) in long {
       #expect(count <= 2 * max(500, short[panel] ?? 0), "\(panel): \(short[panel] ?? 0), then \(count)")
     }

@@ -71,7 +71,8 @@ import Testing
     let changes = world.clockChanges(of: NodeID(0))
     #expect(changes.map(\.instant) == [50, 100].map { Instant.zero + .milliseconds($0) })
     #expect(changes.map(\.isCorrection) == [false, true])
-    #expect(changes[0].clock.reading(at: Instant.zero + .milliseconds(60)) == Instant.zero + .milliseconds(70))
+    #expect(
+      changes[0].clock.reading(at: Instant.zero + .milliseconds(60)) == Instant.zero + .milliseconds(70))
     #expect(world.clockChanges(of: NodeID(1)).count == 1)
   }
 }

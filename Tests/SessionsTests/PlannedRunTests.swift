@@ -9,7 +9,8 @@ import Wording
 /// A chaos of a system of the catalog, 60 s long.
 func chaos(_ system: String, _ settings: [Command] = [], kinds: [FaultKind]? = nil) throws -> Chaos {
   Chaos(
-    try Catalog.netsplit.entry(named: system), until: Instant.zero + .seconds(60), settings: settings, kinds: kinds)
+    try Catalog.netsplit.entry(named: system), until: Instant.zero + .seconds(60), settings: settings,
+    kinds: kinds)
 }
 let majority = Command.set(parameter: "rule", to: .text("majority"))
 
@@ -82,7 +83,8 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
       try Chaos(entry, until: Instant.zero + .milliseconds(17_999)).plan(1)
     }
     let plan = try Chaos(entry, until: Instant.zero + .seconds(18)).plan(1)
-    #expect(plan.phases.healed == Instant.zero + .seconds(1) && plan.phases.settled == Instant.zero + .seconds(16))
+    #expect(
+      plan.phases.healed == Instant.zero + .seconds(1) && plan.phases.settled == Instant.zero + .seconds(16))
   }
 
   @Test func `a heavy run is left as soon as nobody waits for it`() throws {

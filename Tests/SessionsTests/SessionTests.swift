@@ -125,7 +125,8 @@ import Wording
     let other = portrait(session.world), fork = session.run
     #expect(session.undo() == true)
     #expect(session.run.commands == run.commands && session.run.end == run.end)
-    #expect(session.now == Instant.zero + .milliseconds(2_500), "the world is shown as it was before the action")
+    #expect(
+      session.now == Instant.zero + .milliseconds(2_500), "the world is shown as it was before the action")
     session.seek(to: session.end)
     #expect(portrait(session.world) == future)
     #expect(session.redo() == true)

@@ -68,7 +68,9 @@ import Testing
   }
 
   /// Where wall clocks, hashing order and the standard library's chance would break the determinism of runs.
-  private static let deterministic = ["Engine", "Checkers", "Systems", "Sessions", "Lessons", "TUI"]
+  private static let deterministic = [
+    "Engine", "Checkers", "Systems", "Sessions", "Conditions", "Lessons", "Drawing", "TUI",
+  ]
   private static var banned: [Regex<Substring>] {
     [
       #/\bDate\b/#, #/\.random\(/#, #/\bshuffled?\b/#, #/\brandomElement\b/#, #/\bhashValue\b/#,
@@ -106,7 +108,7 @@ import Testing
 
   @Test func `nothing reaches into a panel, and nothing reads the status back`() throws {
     let reaching = #/\wPanel\.self[^,]|as[?!] \w+Panel\b|(?:status|verdict)\.(?:has|contains)/#
-    for file in try SourceTree.files(in: "Sources/App") {
+    for file in try SourceTree.files(in: "Sources/App") + SourceTree.files(in: "Sources/Drawing") {
       for (index, line) in file.code.enumerated() where line.contains(reaching) {
         Issue.record("\(file.path):\(index + 1): \(line)")
       }
@@ -133,7 +135,7 @@ import Testing
       file.lines.compactMap { $0.firstMatch(of: name).map { String($0.1) } }
     }
     #expect(systems.count >= 3 && names.count == systems.count)
-    for file in try SourceTree.files(in: "Sources/App") + SourceTree.files(in: "Sources/TUI") {
+    for file in try ["App", "Drawing", "TUI"].flatMap({ try SourceTree.files(in: "Sources/\($0)") }) {
       for (index, line) in file.lines.enumerated() {
         for name in systems + names where line.contains(name) {
           Issue.record("\(file.path):\(index + 1) names \(name)")

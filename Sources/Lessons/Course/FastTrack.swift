@@ -11,6 +11,7 @@ package enum FastTrack {
 extension LessonShelf {
   /// The lessons of the fast track that are on this shelf, in the order of the course.
   package var fastTrack: [Entry] {
-    FastTrack.ids.compactMap { id in entries.first { $0.header?.id == id } }
+    let ids = entries.map { $0.header?.id }
+    return FastTrack.ids.compactMap { ids.firstIndex(of: $0) }.map { entries[$0] }
   }
 }

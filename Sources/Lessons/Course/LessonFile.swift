@@ -52,7 +52,7 @@ package enum LessonFile {
 
   /// Returns the lesson and the language of a translation, by a name such as `x.de.md`; otherwise nil.
   package static func original(of path: String) -> (path: String, lang: String)? {
-    guard path.hasSuffix(".md") else { return nil }
+    guard path.hasSuffix(".md"), !path.hasSuffix(".lesson.md") else { return nil }
     let stem = path.dropLast(3)
     guard let dot = stem.lastIndex(of: "."), Languages.isTag(String(stem[stem.index(after: dot)...])) else {
       return nil

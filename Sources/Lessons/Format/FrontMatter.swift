@@ -71,6 +71,9 @@ struct FrontMatter {
   }
   /// Splits a text outside of quotes. A quote counts only where a value begins, so `Little's law` has none.
   private static func split(_ text: String, at separator: String) -> [String] {
+    if separator == ",", !text.contains("\""), !text.contains("'") {
+      return text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+    }
     var parts = [""], rest = text[...], quote: Character?, last: Character = ","
     while let next = rest.first {
       if quote == nil, rest.hasPrefix(separator) {

@@ -32,8 +32,8 @@ struct LessonObserver: Observer {
   var wantsPause: Bool { alert != nil }
 
   mutating func observe(_ world: any World) {
-    for index in parts.indices { parts[index].observe(world, evidence: evidence) }
-    for index in columns.indices { columns[index].observe(world) }
+    parts.observe(world, evidence: evidence)
+    columns.observe(world)
     for index in watchers.indices where !watchers[index].hasFired {
       watchers[index].evaluator.observe(world, evidence: evidence)
       guard watchers[index].evaluator.holds(in: world, evidence: evidence) else { continue }

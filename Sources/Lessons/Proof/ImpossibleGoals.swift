@@ -186,7 +186,7 @@ struct GoalObserver: Observer {
       }
     }
     traceCount = world.traceCount
-    for index in parts.indices { parts[index].observe(world, evidence: evidence) }
+    parts.observe(world, evidence: evidence)
     if parts.allSatisfy({ $0.holds(in: world, evidence: evidence) }) { reachedAt = world.now }
   }
 }

@@ -95,7 +95,7 @@ struct ProofObserver: Observer {
   mutating func observe(_ world: any World) {
     page.observe(world)
     for part in followed.indices {
-      for index in followed[part].indices { followed[part][index].observe(world, evidence: evidence) }
+      followed[part].observe(world, evidence: evidence)
     }
     for index in fired.indices where fired[index] == nil && page.watchers[index].hasFired {
       fired[index] = world.now

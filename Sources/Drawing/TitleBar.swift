@@ -1,4 +1,3 @@
-import Drawing
 import Engine
 import TUI
 import Wording
@@ -78,7 +77,9 @@ package struct StatusBar: Pane {
   private let text: String, withoutHint: String
   package var theme: Theme
   package init(text: String, theme: Theme) { self.init(StatusLine(text: text), theme: theme) }
-  init(_ line: StatusLine, theme: Theme) { (text, withoutHint, self.theme) = (line.whole, line.text, theme) }
+  package init(_ line: StatusLine, theme: Theme) {
+    (text, withoutHint, self.theme) = (line.whole, line.text, theme)
+  }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in

@@ -1,0 +1,23 @@
+/// What just happened, or why not.
+package struct StatusLine: Sendable {
+  package var text: String
+  /// What may be pressed now. Where room is short, this goes first.
+  var hint: String?
+  /// Whether the page of the lesson says the same, so that a narration can leave it out.
+  package var repeatsPage: Bool
+  package init(text: String, hint: String? = nil, repeatsPage: Bool = false) {
+    (self.text, self.hint, self.repeatsPage) = (text, hint, repeatsPage)
+  }
+  package var whole: String { hint.map { "\(text) \($0)" } ?? text }
+}
+
+/// What stands behind a sentence in the status line.
+package enum StatusHint {
+  package static let goesThere = "Enter goes there.", asksOn = "y asks on, G goes back."
+  package static let labelsAgain = "Both stay picked: 1, 2 or 3."
+  package static let goesBack = "G goes back to the live edge.", findsEarlier = "n finds an earlier one."
+  package static func linkKeys(isCut: Bool, isChanged: Bool) -> String {
+    let cut = isCut ? "x mends it" : "x cuts this direction"
+    return "\(cut), \(isChanged ? "s gives it its usual delay" : "s slows both")."
+  }
+}
