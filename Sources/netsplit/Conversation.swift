@@ -1,5 +1,6 @@
 import App
 import Console
+import Drawing
 import Glibc
 
 /// Runs a lesson or a review on standard input and output, line by line.

@@ -1,6 +1,7 @@
 import App
 import ArgumentParser
 import Console
+import Drawing
 import Engine
 import FoundationEssentials
 import Lessons

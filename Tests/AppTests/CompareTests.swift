@@ -124,7 +124,7 @@ import Testing
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()
     var readers: Set<String> = []
-    for folder in ["Sources/App", "Sources/Curses", "Sources/TUI"] {
+    for folder in ["Sources/App", "Sources/Drawing", "Sources/Curses", "Sources/TUI"] {
       let files = try #require(
         FileManager.default.enumerator(at: root.appending(path: folder), includingPropertiesForKeys: nil))
       for case let file as URL in files where file.pathExtension == "swift" {

@@ -3,6 +3,7 @@ import Lessons
 import Sessions
 
 @testable import App
+@testable import Drawing
 
 /// Somebody who takes lessons line by line and knows their answers and solutions.
 final class PlainLearner {

@@ -130,7 +130,8 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     let tests = try Self.literals(below: "Tests/LessonsTests").joined(separator: "\n")
     let known = golden + tests
     var missing: [String] = []
-    for message in try Self.literals(below: "Sources/Lessons", calls: true) {
+    let folders = ["Sources/Lessons", "Sources/Conditions"]
+    for message in try folders.flatMap({ try Self.literals(below: $0, calls: true) }) {
       let parts = message.split(separator: "\u{0}").map(String.init)
       guard message.count >= 12, !Self.guards.contains(where: message.contains) else { continue }
       let isKnown = known.split(separator: "\n").contains { line in

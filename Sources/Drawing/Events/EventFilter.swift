@@ -115,13 +115,3 @@ package struct EventList {
     return low - 1
   }
 }
-
-extension TraceEvent {
-  /// A node knows of its own events, but not of what never reached it.
-  package func isKnown(to id: NodeID) -> Bool {
-    switch kind {
-    case .command, .lost, .violation: false
-    default: node == id
-    }
-  }
-}

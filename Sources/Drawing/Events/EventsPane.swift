@@ -173,13 +173,3 @@ package struct EventsPane: Pane {
     }
   }
 }
-
-extension TraceView {
-  /// A node knows of its own events, but not of what never reached it.
-  package func isKnown(to id: NodeID) -> Bool {
-    switch kind {
-    case .command, .lost, .violation: false
-    default: node == id
-    }
-  }
-}

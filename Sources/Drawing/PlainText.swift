@@ -1,4 +1,3 @@
-import Drawing
 import TUI
 
 /// How sentences become lines of a terminal that only prints: wrapped, and with signs that it has.

@@ -1,9 +1,8 @@
 import Engine
-import Wording
 
 /// Tells what happened since it was last asked: a sentence for each event, a count where events only repeat
 /// what others said.
-struct Narrator: Sendable {
+package struct Narrator: Sendable {
   /// An event without the labelled values of its message: what repeats itself has this in common.
   private struct Form: Hashable, Sendable {
     let kind: TraceView.Kind, node: NodeID?, other: NodeID?, words: [String]
@@ -21,6 +20,8 @@ struct Narrator: Sendable {
   /// More sentences than this at once are cut in the middle.
   static let most = 80
 
+  package init() {}
+
   /// Whether the world is the one of the last time, some time later.
   private func isContinued(in world: any World) -> Bool {
     guard world.traceCount >= count else { return false }
@@ -29,7 +30,7 @@ struct Narrator: Sendable {
   }
 
   /// Passes over what has happened so far.
-  mutating func skip(to world: any World) {
+  package mutating func skip(to world: any World) {
     if !isContinued(in: world) {
       (count, last) = (0, nil)
       // Chatter stays known in every run; the rest is worth telling again.
@@ -88,7 +89,7 @@ struct Narrator: Sendable {
   ///   - fog: the node whose knowledge is told, in place of everything.
   ///   - folding: whether what repeats itself is only counted.
   ///   - withoutCommand: whether the first line is a command that was just typed.
-  mutating func tell(
+  package mutating func tell(
     _ world: any World, fog: NodeID?, folding: Bool, withoutCommand: Bool
   ) -> [String] {
     guard isContinued(in: world) else {
@@ -119,7 +120,7 @@ struct Narrator: Sendable {
   }
 
   /// The latest events of a world, nothing left out.
-  static func latest(_ limit: Int, in world: any World, fog: NodeID?) -> [String] {
+  package static func latest(_ limit: Int, in world: any World, fog: NodeID?) -> [String] {
     var sentences: [String] = []
     var index = world.traceCount - 1
     while index >= 0, sentences.count < limit {
