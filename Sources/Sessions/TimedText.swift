@@ -67,9 +67,5 @@ struct TimedText {
 
 /// Returns the commands ordered by position. Commands at the same position keep their order.
 package func sortedByPosition<Content>(_ commands: [Timed<Content>]) -> [Timed<Content>] {
-  let order = commands.indices.sorted { a, b in
-    let (first, second) = (commands[a].position, commands[b].position)
-    return first == second ? a < b : first < second
-  }
-  return order.map { commands[$0] }
+  commands.ordered { $0.position < $1.position }
 }

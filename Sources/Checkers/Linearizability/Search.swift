@@ -1,3 +1,5 @@
+import Engine
+
 /// Searches for a linearization. This is the algorithm of Wing and Gong with Lowe's cache of configurations.
 ///
 /// The invocations and responses form a list in the order of time. An operation can be the next in the order

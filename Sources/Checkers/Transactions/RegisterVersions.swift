@@ -1,3 +1,5 @@
+import Engine
+
 /// Infers the order in which the values of registers were written, as far as it is certain, and the
 /// dependencies that follow from it.
 ///

@@ -1,3 +1,4 @@
+import Engine
 import TUI
 
 /// Regions side by side, each with the same tiers from top to bottom: the users, their servers, the stores.
@@ -9,7 +10,8 @@ struct RegionTiers {
   /// Nil if somebody is in no region or no tier, or if not even names have room.
   init?(_ members: Members, in rect: Rect) {
     let groups = members.groups, tiers = members.tiers
-    guard !tiers.isEmpty, members.near.isEmpty, groups.flatMap(\.members).sorted() == Array(0..<members.nodes)
+    guard !tiers.isEmpty, members.near.isEmpty,
+      groups.flatMap(\.members).ordered() == Array(0..<members.nodes)
     else { return nil }
     // The lane between two regions is for their messages, and for a wall.
     let lane = rect.width < 70 ? 3 : rect.width / 6

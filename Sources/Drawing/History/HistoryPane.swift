@@ -113,7 +113,7 @@ package struct HistoryPane: Pane {
     }
   }
 
-  private var clients: [NodeID] { Set(operations.map(\.client)).sorted() }
+  private var clients: [NodeID] { Set(operations.map(\.client)).ordered() }
 
   /// The rows of bars: one for each client, and more where its operations overlap, as far as there is room.
   private func lanes(most: Int) -> [[Operation]] {

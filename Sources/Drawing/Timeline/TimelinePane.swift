@@ -226,7 +226,7 @@ package struct TimelinePane: Pane {
     guard label.columns + 1 <= next - start else { return }
     let isCovered = (start..<start + label.columns).contains(playhead)
     var place = start
-    for sign in [playhead, fork.map { column($0, rect) } ?? playhead].sorted()
+    for sign in [playhead, fork.map { column($0, rect) } ?? playhead].ordered()
     where (place..<place + label.columns).contains(sign) && sign + label.columns < next {
       place = sign + 1
     }
@@ -238,7 +238,7 @@ package struct TimelinePane: Pane {
   private func drawSpells(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
     let playhead = column(now, rect), y = rect.y + row
     let limit = column(max(edge, now), rect)
-    let ranked = spells.sorted { ($0.kind, $0.start) < ($1.kind, $1.start) }
+    let ranked = spells.ordered { ($0.kind, $0.start) < ($1.kind, $1.start) }
     var owner: [Int: Int] = [:]
     for (index, spell) in ranked.enumerated() {
       let last = min(limit, spell.end.map { max(column(spell.start, rect), column($0, rect) - 1) } ?? limit)

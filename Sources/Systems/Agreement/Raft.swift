@@ -240,7 +240,7 @@ struct Raft: System {
         .int($0.raft.commitIndex)
       },
       NodeField("store", .list(.text), "the values of all keys after the committed entries") { node in
-        .list(node.values.sorted { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") })
+        .list(node.values.ordered { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") })
       },
     ]
     var badge: Badge {

@@ -115,7 +115,7 @@ struct SWIM: System {
   }
   private static func rumours(in run: Simulation<SWIM>) -> [[Value]] {
     let members = run.replicas.compactMap(\.process)
-    let named = Set(members.flatMap { $0.suspects + $0.dead }).sorted()
+    let named = Set(members.flatMap { $0.suspects + $0.dead }).ordered()
     return named.map { id in
       let isUp = members.contains { $0.id == id }
       let since = members.filter { $0.dead.contains(id) }.map { $0.opinions[id.index].since }
@@ -314,7 +314,7 @@ struct SWIM: System {
       var rumours: [Rumour] = []
       if opinions[receiver.index].state != .alive { rumours.append(rumour(about: receiver)) }
       if !fresh.isEmpty {
-        fresh.sort { ($0.copies, $1.member) > ($1.copies, $0.member) }
+        fresh = fresh.ordered { ($0.copies, $1.member) > ($1.copies, $0.member) }
         for place in fresh.indices.prefix(SWIM.mostRumours) {
           fresh[place].copies -= 1
           if fresh[place].member != receiver { rumours.append(rumour(about: fresh[place].member)) }
