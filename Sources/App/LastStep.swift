@@ -154,6 +154,8 @@ extension Play {
   private func inspection(before moment: LastStep) -> Inspection? {
     guard let node = moment.lines[0].node, !roster.isClient(node) else { return nil }
     var past = session
+    // Nobody reads the goals of the copy, and they cost more than its events.
+    past.observe(with: nil)
     guard past.stepBack() else { return nil }
     return past.world.node(node).inspection
   }

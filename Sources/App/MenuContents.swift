@@ -7,10 +7,11 @@ extension Menu {
   /// The course as it stands: chapters with their lessons, the systems, the recordings.
   package init(shelf: LessonShelf, progress: Progress, entries: [PersonalFiles.Entry]) {
     var sections: [Section] = []
+    let track = shelf.fastTrack
     for entry in shelf.entries {
       let title =
         entry.chapterTitle.map { "\(entry.header?.chapter ?? 0) \($0)" } ?? "Lessons that cannot be read"
-      let row = Self.row(of: entry, progress, shelf)
+      let row = Self.row(of: entry, progress, shelf, track: track)
       if let index = sections.firstIndex(where: { $0.title == title }) {
         sections[index].rows.append(row)
       } else {
@@ -39,7 +40,9 @@ extension Menu {
     }
   }
 
-  private static func row(of entry: LessonShelf.Entry, _ progress: Progress, _ shelf: LessonShelf) -> Row {
+  private static func row(
+    of entry: LessonShelf.Entry, _ progress: Progress, _ shelf: LessonShelf, track: [LessonShelf.Entry]
+  ) -> Row {
     guard let header = entry.header else {
       return Row(
         item: .broken(entry.problem ?? "This lesson cannot be read."),
@@ -56,7 +59,6 @@ extension Menu {
     var details = [state]
     if !header.concepts.isEmpty { details.append("About: \(header.concepts.joined(separator: ", ")).") }
     if let advice = advice(for: header, progress, shelf) { details.append(advice) }
-    let track = shelf.fastTrack
     let place = track.firstIndex(of: entry)
     if let place { details.append("Fast track: lesson \(place + 1) of \(track.count) here.") }
     let breaks = header.breaks.compactMap(Misconception.text)

@@ -105,7 +105,7 @@ package struct Narrator: Sendable {
         isTyped = false
         continue
       }
-      if let fog, !line.isKnown(to: fog) { continue }
+      if let fog, !line.event.isKnown(to: fog) { continue }
       if folding, !isNew {
         repeated.add(line)
         continue
@@ -125,7 +125,7 @@ package struct Narrator: Sendable {
     var index = world.traceCount - 1
     while index >= 0, sentences.count < limit {
       let line = world.traceLine(index)
-      if fog.map(line.isKnown) ?? true { sentences.append(sentence(line, in: world.roster)) }
+      if fog.map(line.event.isKnown) ?? true { sentences.append(sentence(line, in: world.roster)) }
       index -= 1
     }
     return sentences.reversed()

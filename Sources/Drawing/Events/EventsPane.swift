@@ -42,7 +42,7 @@ package struct EventsPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
-      let seen = fog.map { id in lines.filter { $0.isKnown(to: id) } } ?? lines
+      let seen = fog.map { id in lines.filter { $0.event.isKnown(to: id) } } ?? lines
       let title = fog.map { "What \(roster.name($0)) saw" } ?? "What happened"
       let right = counted.isEmpty ? fog == nil ? "e all \(count) events" : "" : counted
       let inside: Rect

@@ -93,23 +93,3 @@ package struct Causality: Sendable {
 
 /// The logical clock beside the events of the space-time diagram.
 package enum Stamps: String, CaseIterable, Hashable, Sendable { case none, lamport, vector }
-
-extension TraceView {
-  /// A node knows of its own events, but not of what never reached it.
-  package func isKnown(to id: NodeID) -> Bool {
-    switch kind {
-    case .command, .lost, .violation: false
-    default: node == id
-    }
-  }
-}
-
-extension TraceEvent {
-  /// A node knows of its own events, but not of what never reached it.
-  package func isKnown(to id: NodeID) -> Bool {
-    switch kind {
-    case .command, .lost, .violation: false
-    default: node == id
-    }
-  }
-}

@@ -284,6 +284,13 @@ public struct TraceEvent: Equatable, Sendable {
     (self.index, self.time, self.kind) = (index, time, kind)
     (self.node, self.other, self.message, self.lamport) = (node, other, message, lamport)
   }
+  /// A node knows of its own events, but not of what never reached it.
+  package func isKnown(to id: NodeID) -> Bool {
+    switch kind {
+    case .command, .lost, .violation: false
+    default: node == id
+    }
+  }
   /// Whether logical clocks count the record as an event of a node. They do not count commands, crashes,
   /// losses, notes, violations and outcomes.
   public var isCounted: Bool {

@@ -59,15 +59,28 @@ struct BookmarkedRuns: Runs {
   var names: [String] { runs.map(\.name) }
 
   func final(of name: String, evaluating condition: CheckedCondition) -> Value? {
-    guard let run = runs.last(where: { $0.name == name }) else { return nil }
-    let playback = Playback(playing: run, observer: FollowedConditions([condition]))
-    guard let followed = playback.observer as? FollowedConditions else { return nil }
-    let evidence = LearnerState(verbs: run.verbs)
-    return followed.evaluators.first?.value(in: playback.world, evidence: evidence, runs: self)
+    runs.last { $0.name == name }?.finalValues(of: [condition], among: self).first
   }
 }
 
 extension Run {
+  /// Replays the run, and returns the value of each condition at its end.
+  func finalValues(
+    of conditions: [CheckedCondition], among runs: (any Runs)? = nil, mostEvents: Int = .max
+  ) -> [Value] {
+    // A replay is faster without an observer, and only a traced condition needs one.
+    let observer = conditions.contains(where: \.needsTrace) ? FollowedConditions(conditions) : nil
+    let playback = Playback(playing: self, mostEvents: mostEvents, observer: observer)
+    let followed = (playback.observer as? FollowedConditions)?.evaluators ?? conditions.map(Evaluator.init)
+    let evidence = evidence(for: conditions)
+    return followed.map { $0.value(in: playback.world, evidence: evidence, runs: runs) }
+  }
+
+  /// What the commands of the run say of the learner. They are only printed if a condition asks for that.
+  func evidence(for conditions: [CheckedCondition]) -> LearnerState {
+    LearnerState(verbs: conditions.contains(where: \.readsEvidence) ? verbs : [])
+  }
+
   /// The names of all commands in this run, in the form that conditions use.
   package var verbs: [String] {
     let text = CommandText(roster: scenario.roster)

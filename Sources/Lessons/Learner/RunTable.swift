@@ -49,18 +49,12 @@ package struct RunTable: Sendable {
     let followed = (session.observer as? LessonObserver)?.columns ?? []
     let isFollowed = followed.map(\.condition) == columns.map(\.condition)
     let evaluators = isFollowed ? followed : columns.map { Evaluator($0.condition) }
-    let evidence = LearnerState(verbs: session.run.verbs)
+    let evidence = session.run.evidence(for: columns.map(\.condition))
     return evaluators.map { $0.value(in: session.world, evidence: evidence) }
   }
 
   private static func values(of run: Run, _ columns: [RunColumn]) -> [Value] {
-    let conditions = columns.map(\.condition)
-    // A replay is faster without an observer, and only a traced condition needs one.
-    let observer = conditions.contains(where: \.needsTrace) ? FollowedConditions(conditions) : nil
-    let playback = Playback(playing: run, mostEvents: LessonLimits.events, observer: observer)
-    let followed = (playback.observer as? FollowedConditions)?.evaluators ?? conditions.map(Evaluator.init)
-    let evidence = LearnerState(verbs: run.verbs)
-    return followed.map { $0.value(in: playback.world, evidence: evidence) }
+    run.finalValues(of: columns.map(\.condition), mostEvents: LessonLimits.events)
   }
 }
 
