@@ -81,7 +81,9 @@ package struct App {
   /// Offers to go on where the last visit stopped.
   private mutating func offerResume() {
     let newest = files.entries().first
-    guard let newest, let recording = try? files.read(newest.path, systems: shelf.systems) else { return }
+    guard let newest, let (recording, _) = try? files.read(newest.path, systems: shelf.systems) else {
+      return
+    }
     if let lesson = recording.lesson, progress.state(of: lesson.lesson) == .done { return }
     menu.offerResume(newest, recording, shelf)
   }
@@ -176,7 +178,7 @@ package struct App {
 
   /// Goes on with a recording where it stopped.
   package mutating func resume(_ path: String) throws {
-    let recording = try files.read(path, systems: shelf.systems)
+    let (recording, text) = try files.read(path, systems: shelf.systems)
     guard let last = recording.runs.last else { throw StoreError(message: "\(path) holds no run yet.") }
     var run = recording.lesson.flatMap { try? shelf.lesson($0.lesson) }.map { LessonRun($0) }
     run?.restore(progress)
@@ -187,7 +189,7 @@ package struct App {
       return Undertaking.Change(play: Play(resuming: recording, session, lesson))
     } then: { app, change in
       app.show(change.play)
-      app.goOnRecording(in: path)
+      app.goOnRecording(after: text)
       app.save()
       return .proceed
     }

@@ -29,18 +29,20 @@ extension App {
   func recording(atPlaceIn id: String) -> String? {
     guard let step = progress.step(in: id),
       let newest = files.entries().first(where: { $0.name.hasPrefix(id) }),
-      let recording = try? files.read(newest.path, systems: shelf.systems)
+      let recording = try? files.read(newest.path, systems: shelf.systems).recording
     else { return nil }
     return recording.lesson == LessonStep(lesson: id, step: step) ? newest.path : nil
   }
   /// Appends what happens from now on to a recording that is there.
-  mutating func goOnRecording(in path: String) {
+  ///
+  /// - Parameter text: the file as it was read. Lines that came later are no part of the run on this screen.
+  mutating func goOnRecording(after text: TextFile) {
     guard keeps else { return }
     do throws(StoreError) {
-      file = try RecordingFile(continuing: path)
+      file = try RecordingFile(continuing: text)
       if file == nil {
-        file = try files.copy(of: path)
-        say("This run is still open in another netsplit. Here you go on in a copy of it.")
+        file = try files.next(after: text.path, text.isCut ? text.lines.dropLast() : text.lines)
+        say("Another netsplit has this run too. Here you go on in a copy of it.")
       }
     } catch { stopRecording(error) }
   }

@@ -113,13 +113,6 @@ package struct PersonalFiles: Sendable {
     return try create("\(recordings)/\(subject)-\(moment)", [RecordingText.header])
   }
 
-  /// A copy of a recording that another program is writing, to go on in.
-  func copy(of path: String) throws(StoreError) -> RecordingFile {
-    do {
-      let text = try TextFile(reading: path, mayBeCut: true)
-      return try next(after: path, text.isCut ? text.lines.dropLast() : text.lines)
-    } catch { throw StoreError(message: "\(error)") }
-  }
   /// A recording with these lines, named as another one with a number behind it.
   func next(after path: String, _ lines: [String]) throws(StoreError) -> RecordingFile {
     try create(String(path.dropLast(9)), lines)
@@ -134,10 +127,11 @@ package struct PersonalFiles: Sendable {
     throw StoreError(message: "cannot write \(shownPath(name)).netsplit: it is there already")
   }
 
-  package func read(_ path: String, systems: Catalog) throws -> Recording {
+  /// Reads a recording, and returns it with the text from which it was read.
+  package func read(_ path: String, systems: Catalog) throws -> (recording: Recording, text: TextFile) {
     do {
       let text = try TextFile(reading: path, mayBeCut: true)
-      return try RecordingText.read(text.text, systems: systems).recording
+      return (try RecordingText.read(text.text, systems: systems).recording, text)
     } catch let problem as Diagnostic {
       throw StoreError(message: located(path, problem))
     } catch { throw StoreError(message: "\(error)") }
@@ -234,13 +228,14 @@ package struct RecordingFile: Sendable {
     }
   }
 
-  /// Goes on with a recording; a last line that was cut off is taken away first. Nil while another program
-  /// writes it.
-  package init?(continuing path: String) throws(StoreError) {
+  /// Goes on with a recording; a last line that was cut off is taken away first. Nil if another program
+  /// writes it, or has written to it since `text` was read.
+  package init?(continuing text: TextFile) throws(StoreError) {
+    path = text.path
     descriptor = open(path, O_WRONLY | O_APPEND | O_CLOEXEC | O_NONBLOCK)
-    self.path = path
     guard descriptor >= 0 else { throw failure }
-    if flock(descriptor, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK {
+    let isLocked = flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK
+    if isLocked || (try? TextFile(reading: path, mayBeCut: true)) != text {
       close()
       return nil
     }

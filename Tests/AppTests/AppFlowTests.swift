@@ -16,11 +16,11 @@ import Testing
     let folder = NSTemporaryDirectory() + "netsplit-app-\(UUID().uuidString)"
     deinit { try? FileManager.default.removeItem(atPath: folder) }
 
-    func app() -> App {
+    func app(systems: Catalog = .netsplit) -> App {
       let lessons = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .deletingLastPathComponent().appending(path: "lessons").path
       let shelf = LessonShelf(
-        LessonPlaces(folder: lessons, environment: [:], workingFolder: folder), systems: .netsplit)
+        LessonPlaces(folder: lessons, environment: [:], workingFolder: folder), systems: systems)
       return App(files: files, shelf: shelf, theme: Theme())
     }
     var files: PersonalFiles { PersonalFiles(environment: ["HOME": folder, "XDG_STATE_HOME": folder]) }

@@ -29,7 +29,8 @@ import Testing
     for line in ["set bet nothing", "next", "seek 120s", "next", "next"] { run(line, &app) }
   }
 
-  @Test func `arrows add parts, the picture shows only those, and time stands still meanwhile`() throws {
+  @Test
+  func `arrows add parts, the picture shows only those, and time stands still meanwhile`() throws {
     var app = try chat()
     let screen = screen(&app)
     #expect(
@@ -71,7 +72,7 @@ import Testing
     #expect(app.play?.lesson?.stage == .done && app.play?.lesson?.openGoals == 0)
     let path = home.files.recordings + "/given", digest = app.play?.world.digest
     run("save-run \(path)", &app)
-    let recording = try home.files.read(path, systems: app.shelf.systems)
+    let recording = try home.files.read(path, systems: app.shelf.systems).recording
     app.replay(try #require(recording.runs.last), of: recording)
     #expect(app.play?.status == "Note: \(words)")
     run("seek end", &app)

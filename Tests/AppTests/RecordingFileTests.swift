@@ -36,7 +36,7 @@ import Testing
     Self.type("crash n2", &second)
     Self.type("crash n3", &first)
     let commands = try home.files.entries().map { entry in
-      try home.files.read(entry.path, systems: .netsplit).runs.last?.commands.map(\.content)
+      try home.files.read(entry.path, systems: .netsplit).recording.runs.last?.commands.map(\.content)
     }
     let down = { (node: Int) in Command.fault(.crash(NodeID(node), .plain)) }
     #expect(Set(commands) == [[down(0), down(1)], [down(0), down(2)]])
@@ -46,6 +46,35 @@ import Testing
     try third.resume(path)
     #expect(third.play?.status.contains("in a copy") == false, "nobody writes the first one any more")
     #expect(home.files.entries().count == 2)
+  }
+
+  @Test(arguments: [false, true])
+  func `what another program writes while a run is opened is no part of that run`(_ hasLeft: Bool) throws {
+    let home = AppFlowTests.Home()
+    var first = home.app()
+    try first.open(system: "heartbeat-failover")
+    for line in ["seek 1s", "crash n1"] { Self.type(line, &first) }
+    let path = try #require(home.files.entries().first).path
+
+    // The second program has read the file, and waits in the middle of playing it.
+    let watch = Watch(), system = try Catalog.netsplit.entry(named: "heartbeat-failover")
+    var second = home.app(systems: Catalog([WatchedWorld.entry(system, watch)]))
+    second.longestWait = .zero
+    watch.shut()
+    defer { watch.open() }
+    try second.resume(path)
+    Self.type("crash n3", &first)
+    if hasLeft { first.close() }
+    watch.open()
+    _ = second.settle(within: .seconds(600))
+    second.longestWait = nil
+
+    Self.type("crash n2", &second)
+    let commands = try home.files.entries().map { entry in
+      try home.files.read(entry.path, systems: .netsplit).recording.runs.last?.commands.map(\.content)
+    }
+    let down = { (node: Int) in Command.fault(.crash(NodeID(node), .plain)) }
+    #expect(Set(commands) == [[down(0), down(1)], [down(0), down(2)]])
   }
 
   @Test func `a recording goes on in a new file before it is too long to be read`() throws {
@@ -64,7 +93,7 @@ import Testing
     let entries = home.files.entries()
     #expect(entries.count == 2)
     let short = try #require(entries.first { $0.path != path })
-    let recording = try home.files.read(short.path, systems: .netsplit)
+    let recording = try home.files.read(short.path, systems: .netsplit).recording
     #expect(short.bytes < 10_000 && recording.bookmarks.map(\.name) == ["first"])
     #expect(recording.runs.last?.commands.count == 3)
   }
