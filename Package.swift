@@ -69,7 +69,7 @@ let package = Package(
         "Engine",
         "CTerminal", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
-      swiftSettings: strict),
+      swiftSettings: unoptimised),
     .executableTarget(
       name: "netsplit",
       dependencies: [

@@ -55,27 +55,23 @@ package struct BenchVerb: ParsableCommand {
         "nothing to measure named \(quotedForMessage(what))\(didYouMean(what, among: known)) "
           + "(known: \(known.joined(separator: ", ")))")
     }
-    let results = measure(workload)
-    print("events_per_s=\(median(results.dropFirst().map(\.eventsPerSecond)))", terminator: " ")
-    print("deliveries=\(results[0].deliveries) trace_bytes=\(results[0].traceBytes)", terminator: " ")
-    print("peak_rss_mb=\(peakResidentMegabytes()) cold_events_per_s=\(results[0].eventsPerSecond)")
+    measure(workload)
   }
 
-  private struct Result {
-    let eventsPerSecond: Int, deliveries: Int, traceBytes: Int
-  }
-
-  /// Returns the results of a first run, which still gets its memory from the system, and of the
-  /// measured runs.
-  private func measure(_ workload: Workload) -> [Result] {
-    (0...runs).map { _ in
+  /// Prints the figures of a workload. The first run stands apart, because it has no memory yet.
+  private func measure(_ workload: Workload) {
+    var counts = ""
+    let speeds = (0...runs).map { turn in
       var world = Playback(workload.scenario).world
       let time = ContinuousClock().measure { _ = world.run(until: .distant, mostEvents: workload.events) }
-      let deliveries = (0..<world.traceCount).count { world.traceKind($0) == .receive }
-      return Result(
-        eventsPerSecond: Int(Double(world.eventCount) / seconds(time)), deliveries: deliveries,
-        traceBytes: world.traceBytes)
+      if turn == runs {
+        let deliveries = (0..<world.traceCount).count { world.traceKind($0) == .receive }
+        counts = "deliveries=\(deliveries) trace_bytes=\(world.traceBytes)"
+      }
+      return Int(Double(world.eventCount) / seconds(time))
     }
+    print("events_per_s=\(median(speeds.dropFirst())) \(counts)", terminator: " ")
+    print("peak_rss_mb=\(peakResidentMegabytes()) cold_events_per_s=\(speeds[0])")
   }
 
   /// Compares each workload with a plain binary heap on the same machine. An engine that is not specialised
@@ -84,7 +80,7 @@ package struct BenchVerb: ParsableCommand {
     var slow: [String] = []
     for workload in Workload.allCases {
       let ratios = (0..<3).map { _ in
-        let bare = BareHeap.eventsPerSecond()
+        let bare = Double(BareHeap.events) / seconds(ContinuousClock().measure(BareHeap.run))
         var world = Playback(workload.scenario).world
         let time = ContinuousClock().measure { _ = world.run(until: .distant, mostEvents: 200_000) }
         return Double(world.eventCount) / seconds(time) / bare
@@ -116,47 +112,6 @@ extension Workload {
 extension Instant {
   /// An instant after all events.
   static let distant = Instant(microseconds: 1_000 * 86_400_000_000)
-}
-
-/// The baseline: a binary heap of a hundred events of 24 bytes, each of which is scheduled again
-/// when it is due.
-enum BareHeap {
-  private struct Event {
-    var time: Int64, order: UInt64, node: UInt32
-    static func < (a: Event, b: Event) -> Bool { (a.time, a.order) < (b.time, b.order) }
-  }
-
-  static func eventsPerSecond() -> Double {
-    var random = Random(seed: 42, stream: "bare heap")
-    var heap: [Event] = []
-    for node in 0..<100 {
-      heap.append(Event(time: Int64(node), order: UInt64(node), node: UInt32(node)))
-    }
-    let count = 300_000
-    var order: UInt64 = 100
-    let time = ContinuousClock().measure {
-      for _ in 0..<count {
-        order += 1
-        heap[0].time += random.microseconds(1_000, through: 10_000)
-        heap[0].order = order
-        siftDown(&heap)
-      }
-    }
-    return Double(count) / seconds(time)
-  }
-
-  private static func siftDown(_ heap: inout [Event]) {
-    let moved = heap[0]
-    var parent = 0
-    while 2 * parent + 1 < heap.count {
-      var child = 2 * parent + 1
-      if child + 1 < heap.count, heap[child + 1] < heap[child] { child += 1 }
-      guard heap[child] < moved else { break }
-      heap[parent] = heap[child]
-      parent = child
-    }
-    heap[parent] = moved
-  }
 }
 
 func seconds(_ time: Duration) -> Double {
