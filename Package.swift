@@ -82,22 +82,26 @@ let package = Package(
     .target(
       name: "TestSupport", dependencies: ["CTerminal", "TUI"], path: "Tests/TestSupport",
       swiftSettings: strict),
+    .target(name: "Sampling", path: "Tests/Sampling", swiftSettings: unoptimised),
     .executableTarget(
       name: "terminal-probe", dependencies: ["Curses", "TUI", "TestSupport"], path: "Tests/TerminalProbe",
       swiftSettings: strict),
     .testTarget(
-      name: "EngineTests", dependencies: ["Wording", "Sessions", "Systems", "Engine"],
-      swiftSettings: unoptimised),
-    .testTarget(name: "CheckersTests", dependencies: ["Checkers", "Engine"], swiftSettings: unoptimised),
-    .testTarget(
-      name: "SystemsTests", dependencies: ["Workloads", "Wording", "Sessions", "Systems", "Engine"],
+      name: "EngineTests", dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(
-      name: "SessionsTests", dependencies: ["Wording", "Sessions", "Systems", "Checkers", "Engine"],
+      name: "CheckersTests", dependencies: ["Sampling", "Checkers", "Engine"], swiftSettings: unoptimised),
+    .testTarget(
+      name: "SystemsTests",
+      dependencies: ["Sampling", "Workloads", "Wording", "Sessions", "Systems", "Engine"],
+      swiftSettings: unoptimised),
+    .testTarget(
+      name: "SessionsTests",
+      dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Checkers", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(
       name: "LessonsTests",
-      dependencies: ["Lessons", "Conditions", "Wording", "Sessions", "Systems", "Engine"],
+      dependencies: ["Sampling", "Lessons", "Conditions", "Wording", "Sessions", "Systems", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(name: "TUITests", dependencies: ["TUI"], swiftSettings: unoptimised),
     .testTarget(
@@ -106,12 +110,13 @@ let package = Package(
     .testTarget(
       name: "AppTests",
       dependencies: [
-        "App", "Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Workloads", "Systems",
-        "Checkers", "Engine",
+        "Sampling", "App", "Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Workloads",
+        "Systems", "Checkers", "Engine",
       ],
       swiftSettings: unoptimised),
     .testTarget(
-      name: "EndToEndTests", dependencies: ["TestSupport", "TUI", "Sessions", "Systems", "netsplit"],
+      name: "EndToEndTests",
+      dependencies: ["Sampling", "TestSupport", "TUI", "Sessions", "Systems", "netsplit"],
       swiftSettings: unoptimised),
     .testTarget(name: "TidyTests", swiftSettings: unoptimised),
   ],

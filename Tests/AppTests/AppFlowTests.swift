@@ -1,6 +1,7 @@
 import Engine
 import Foundation
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -72,11 +73,11 @@ import Testing
     return keys
   }
 
-  /// `NETSPLIT_SWEEP=1` makes it two hundred thousand keys.
-  private static let seeds: [UInt64] =
-    ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] == "1" ? Array(1...100) : Array(1...5)
+  /// A sweep presses two hundred thousand keys.
+  private static let seeds: [UInt64] = Array(1...(isSweep ? 100 : 5))
 
-  @Test(arguments: seeds) func `two thousand keys trap nowhere, and what was recorded is what was seen`(
+  @Test(.long, arguments: seeds)
+  func `two thousand keys trap nowhere, and what was recorded is what was seen`(
     _ seed: UInt64
   ) throws {
     let home = Home()

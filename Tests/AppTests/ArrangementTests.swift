@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Testing
 import TUI
 import Wording
@@ -167,7 +168,8 @@ import Wording
     return Golden.text(canvas)
   }
 
-  @Test func `the cluster of every lesson keeps its places, however many rows a page leaves it`() throws {
+  @Test(.long)
+  func `the cluster of every lesson keeps its places, however many rows a page leaves it`() throws {
     let app = AppFlowTests.Home().app()
     for (id, _) in app.course {
       let scenario = try app.shelf.lesson(id).scenario,

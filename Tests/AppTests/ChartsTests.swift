@@ -1,6 +1,7 @@
 import Engine
 import Foundation
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -34,7 +35,7 @@ import Wording
     try Golden.look(at: "charts") { try Self.scene($0).drawn($1) }
   }
 
-  @Test func `charts never draw outside their rectangle`() throws {
+  @Test(.long) func `charts never draw outside their rectangle`() throws {
     var play = try Self.scene(Size(80, 24))
     play[ChartsPanel.self].cursor = Instant(microseconds: 1_000_000)
     let pane = play[ChartsPanel.self].pane(play, Theme())
@@ -98,7 +99,7 @@ import Wording
     return (text, Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil))
   }
 
-  @Test(arguments: [Size(80, 24), Size(100, 30)])
+  @Test(.long, arguments: [Size(80, 24), Size(100, 30)])
   func `charts reach the end of a run that Enter played at once`(_ size: Size) throws {
     let home = AppFlowTests.Home()
     try FileManager.default.createDirectory(atPath: home.folder, withIntermediateDirectories: true)

@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -20,7 +21,7 @@ import Testing
     return play
   }
 
-  @Test func `two runs look as reviewed`() throws {
+  @Test(.long) func `two runs look as reviewed`() throws {
     try Golden.look(at: "compare") { try Self.scene($0).drawn($1) }
   }
 
@@ -78,7 +79,7 @@ import Testing
     #expect(try ViewCommand.parse("compare off") == .compareOff)
   }
 
-  @Test func `nothing is drawn outside of its rect`() throws {
+  @Test(.long) func `nothing is drawn outside of its rect`() throws {
     let play = try Self.scene(Size(100, 30))
     let pane = try #require(play.comparePane(Theme()))
     let narrow = [0, 1, 2, 3, 5, 8, 13, 20, 31, 40]

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -22,7 +23,7 @@ import Testing
     return play.drawn(theme).rows[rect.y..<rect.maxY].joined(separator: "\n")
   }
 
-  @Test func `up to 64 nodes have a place each, with their whole names and a sign`() {
+  @Test(.long) func `up to 64 nodes have a place each, with their whole names and a sign`() {
     for count in [12, 13, 24, 33, 48, 64] {
       for shape in [Shape.ring, .row, .tree, .tiers, .regions] {
         for size in Self.sizes where size.width > 40 {

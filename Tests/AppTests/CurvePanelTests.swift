@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Systems
 import TUI
 import Testing
@@ -23,7 +24,8 @@ import Testing
     return play
   }
 
-  @Test func `each run is a point with its name and number, higher where the number is larger`() throws {
+  @Test(.long)
+  func `each run is a point with its name and number, higher where the number is larger`() throws {
     let play = try Self.shops(), rows = try Self.panel(play)
     func row(_ name: String) throws -> Int {
       try #require(rows.firstIndex { $0.contains("\(name) ") }, "\(rows)")
@@ -35,13 +37,13 @@ import Testing
     #expect(play[CurvePanel.self].lines(in: play).first?.hasPrefix("pages over web: ") == true)
   }
 
-  @Test(arguments: [Size(40, 12), Size(100, 30), Size(200, 60)])
+  @Test(.long, arguments: [Size(40, 12), Size(100, 30), Size(200, 60)])
   func `every screen has room for all points`(_ size: Size) throws {
     let rows = try Self.panel(Self.shops(size))
     #expect(rows.joined().count { $0 == "●" } == 3, "\(rows)")
   }
 
-  @Test func `up and down show another number, and an unknown one is named with the nearest`() throws {
+  @Test(.long) func `up and down show another number, and an unknown one is named with the nearest`() throws {
     var play = try Self.shops()
     _ = play.update(.down)
     #expect(play.status.hasPrefix("latency_p50 over web"), "\(play.status)")

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -47,7 +48,7 @@ import Wording
     ["clog n1>n2 for 5s"], ["clock n1 +400ms drift 50ppm"], ["slow n2 10"], ["op west write cart book"],
   ]
 
-  @Test(arguments: hidden, sizes)
+  @Test(.long, arguments: hidden, sizes)
   func `what a node cannot tell apart looks the same in its fog`(_ commands: [String], _ size: Size) throws {
     for milli in [Int64(1200), 2345] {
       var quiet = try Self.play("heartbeat-failover", alone: "n3", at: milli, then: [])
@@ -79,7 +80,8 @@ import Wording
   }
 
   /// What keys say in the fog is the same too.
-  @Test(arguments: hidden) func `keys tell nothing that a node cannot know`(_ commands: [String]) throws {
+  @Test(.long, arguments: hidden)
+  func `keys tell nothing that a node cannot know`(_ commands: [String]) throws {
     let keys: [Key] = [
       .character("."), .character(","), .character("m"), .character("M"), .character("K"), .character("y"),
       .character("1"), .character("2"), .character("e"), .up, .down, .tab, .character("t"), .character("n"),

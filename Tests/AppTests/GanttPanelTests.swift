@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Systems
 import TUI
 import Testing
@@ -36,7 +37,8 @@ import Testing
     #expect(rows.last?.contains("┴10 s") == true, "\(rows)")
   }
 
-  @Test(arguments: [Size(40, 12), Size(80, 24), Size(200, 60)]) func `names stay readable on every screen`(
+  @Test(.long, arguments: [Size(40, 12), Size(80, 24), Size(200, 60)])
+  func `names stay readable on every screen`(
     _ size: Size
   ) throws {
     var play = try Self.play(size, until: "30s")

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import Testing
@@ -14,9 +15,9 @@ import Testing
   /// What may have gone before: nothing, too much time, or all of it and a fault.
   enum Try: String, CaseIterable { case none, late, crashed }
 
-  @Test(arguments: try TextScenes.lessonPaths, Try.allCases)
+  @Test(.long, arguments: try TextScenes.lessonPaths)
   func `the last hint of every goal, typed line by line, reaches it, also after a wrong try`(
-    _ path: String, _ wrong: Try
+    _ path: String
   ) throws {
     let lesson = try TextScenes.lesson(path)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
@@ -31,17 +32,20 @@ import Testing
         _ = play.run(line: "answer \(right) sure 3")
       case .contrast where play.lesson?.runEnd == nil: _ = play.update(.character("R"))
       case .goal(let goal, let isStretch) where play.lesson?.stage == .open:
-        go(wrong, in: &play)
-        guard play.lesson?.stage == .open else { break }
-        let typed = takeHint(&play)
         let isLine = page?.hints.last?.ladder.last?.hasPrefix(":") == true
         // What a learner builds from step to step has no one solution.
         #expect(
           isLine || isStretch || lesson.header.id == FinalReview.lastLesson,
           "\(path): the last hint is no line: \(page?.hints ?? [])")
-        if isLine {
+        // Each try begins on the page as it was opened. The lesson goes on after the last one.
+        let opened = play
+        for wrong in isLine ? Try.allCases : [.none] {
+          play = opened
+          go(wrong, in: &play)
+          guard play.lesson?.stage == .open else { continue }
+          let typed = takeHint(&play)
           #expect(
-            play.lesson?.stage == .done,
+            !isLine || play.lesson?.stage == .done,
             "\(path), goal \(goal.id ?? "?"), after \(wrong): \(typed), then :play; \(open(play)) stays open")
         }
         // Leaves what is not reached.

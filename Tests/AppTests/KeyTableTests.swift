@@ -1,6 +1,7 @@
 import Engine
 import Foundation
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -176,9 +177,8 @@ import Testing
     return pages
   }
 
-  @Test(arguments: lessons) func `every key does something or says why not, and traps nowhere`(
-    _ path: String
-  ) throws {
+  @Test(.long, arguments: lessons)
+  func `every key does something or says why not, and traps nowhere`(_ path: String) throws {
     let pages = try Self.pages(path)
     #expect(pages.count >= 7)
     for page in pages {
@@ -204,7 +204,8 @@ import Testing
     return canvas
   }
 
-  @Test(arguments: lessons) func `the footer shows no key that would be refused`(_ path: String) throws {
+  @Test(.long, arguments: lessons)
+  func `the footer shows no key that would be refused`(_ path: String) throws {
     for page in try Self.pages(path) {
       for (key, label) in Play(page.session, isReplay: true).footer where !key.hasPrefix("1-") {
         let action = try #require(Key(key).flatMap { CommandTable.action(for: $0, in: .diagram) })

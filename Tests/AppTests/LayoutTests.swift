@@ -1,10 +1,11 @@
 import TUI
+import Sampling
 import Testing
 
 @testable import App
 
 @Suite struct LayoutTests {
-  @Test func `panels are inside the screen and never overlap, at every size`() {
+  @Test(.long) func `panels are inside the screen and never overlap, at every size`() {
     let sets: [Set<PanelID>] = [
       [], [.lesson], [.spaceTime], [.spaceTime, .lesson, .history], [.history], [.lesson, .history, .chart],
     ]

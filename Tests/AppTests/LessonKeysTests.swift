@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import Testing
@@ -158,7 +159,7 @@ import Testing
     #expect(isWhole(), "\(Golden.text(play.drawn()))")
   }
 
-  @Test func `every page with a run of the learner's own says that 0 begins it again`() throws {
+  @Test(.long) func `every page with a run of the learner's own says that 0 begins it again`() throws {
     for path in try TextScenes.lessonPaths {
       let lesson = try TextScenes.lesson(path)
       var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)

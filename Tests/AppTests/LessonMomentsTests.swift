@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import Testing
@@ -117,7 +118,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
 }
 
 @Suite struct LessonMomentsTests {
-  @Test(arguments: LessonMoment.all)
+  @Test(.long, arguments: LessonMoment.all)
   func `the key moment of a lesson looks as reviewed`(_ moment: LessonMoment) throws {
     let lesson = try TextScenes.lesson(moment.path)
     let play = try moment.play(lesson, Size(80, 24))

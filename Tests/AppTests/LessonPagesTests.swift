@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Testing
 import TUI
@@ -139,7 +140,7 @@ import Wording
     #expect(!play.isPlaying && play.session.now == .zero)
   }
 
-  @Test(arguments: try TextScenes.lessonPaths)
+  @Test(.long, arguments: try TextScenes.lessonPaths)
   func `behind a verdict at 80x24 nothing is read again, and a run keeps eight rows`(_ path: String) throws {
     let lesson = try TextScenes.lesson(path)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)

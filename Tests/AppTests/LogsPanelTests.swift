@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -141,7 +142,7 @@ import Testing
     #expect(!play.world.sides.isEmpty && play.layout[.logs] != nil && play.layout[.diagram] == nil)
   }
 
-  @Test func `the last entries are seen first, and up scrolls to the others`() throws {
+  @Test(.long) func `the last entries are seen first, and up scrolls to the others`() throws {
     var play = try Play.free("raft", seed: 21)
     for number in 1...20 {
       for line in ["seek \(number)s", "op west write cart \(number)"] { _ = play.run(line: line) }

@@ -1,4 +1,5 @@
 import Lessons
+import Sampling
 import TUI
 import Testing
 
@@ -57,7 +58,7 @@ import Testing
     #expect(app.menu.card == nil && app.menu.status == "Reference cards belong to lessons.")
   }
 
-  @Test func `cards of every size draw inside of the screen`() {
+  @Test(.long) func `cards of every size draw inside of the screen`() {
     let home = Home()
     var app = Self.app(home, done: ["split-brain"])
     for index in app.menu.rows.indices where app.menu.rows[index].item == .lesson(id: "split-brain") {

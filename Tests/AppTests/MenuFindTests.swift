@@ -1,4 +1,5 @@
 import Lessons
+import Sampling
 import TUI
 import Testing
 
@@ -13,10 +14,12 @@ import Testing
     return menu
   }
 
-  @Test(arguments: [
-    ("Lamport", "lamport-clock"), ("idempotency", "charge-twice"), ("quorum", "eventual-vs-strong"),
-    ("two generals", "two-generals"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("Lamport", "lamport-clock"), ("idempotency", "charge-twice"), ("quorum", "eventual-vs-strong"),
+      ("two generals", "two-generals"),
+    ])
   func `a lesson is found by what it teaches`(_ text: String, _ id: String) {
     var menu = Self.menu(finding: text)
     #expect(menu.rows.first?.item == .lesson(id: id), "\(menu.rows.map(\.view.title))")

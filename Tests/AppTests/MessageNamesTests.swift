@@ -1,6 +1,7 @@
 import Conditions
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -51,7 +52,7 @@ import Testing
       ])
   }
 
-  @Test func `what a picture remembers of a message is what the message says, in every system`() {
+  @Test(.long) func `what a picture remembers of a message is what the message says, in every system`() {
     for entry in Catalog.netsplit.all {
       let card = entry.schema.description
       var world = entry.make(Setup(seed: 3, roster: Roster(nodes: card.nodes, clients: card.clients)))

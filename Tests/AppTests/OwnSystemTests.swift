@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import Testing
@@ -29,7 +30,7 @@ import Testing
     for line in ["set bet nothing", "next", "seek 120s", "next", "next"] { run(line, &app) }
   }
 
-  @Test
+  @Test(.long)
   func `arrows add parts, the picture shows only those, and time stands still meanwhile`() throws {
     var app = try chat()
     let screen = screen(&app)
@@ -39,7 +40,7 @@ import Testing
     run("seek 5s", &app)
     #expect(app.play?.session.now == .zero)
   }
-  @Test func `a design goes from round to round, and there is no fourth round`() throws {
+  @Test(.long) func `a design goes from round to round, and there is no fourth round`() throws {
     var app = try chat()
     for next in ["design-2", "design-3", "trade-off"] {
       playRound(&app)
@@ -47,20 +48,20 @@ import Testing
       #expect(app.play?.world.global("cost") == .int(7) && app.play?.world.global("brief") == .text("chat"))
     }
   }
-  @Test func `the test plays to its end without a pause, though the last user comes earlier`() throws {
+  @Test(.long) func `the test plays to its end without a pause, though the last user comes earlier`() throws {
     var app = try chat()
     for line in ["set bet nothing", "next", "seek 115s", "play"] { run(line, &app) }
     for _ in 0..<200 { app.tick(.milliseconds(33)) }
     #expect(app.play?.lesson?.stage == .done)
   }
-  @Test func `a design is still there when the lesson is opened again`() throws {
+  @Test(.long) func `a design is still there when the lesson is opened again`() throws {
     var app = try chat()
     app.close()
     app = home.app()
     try app.open(lesson: FinalReview.lastLesson)
     #expect(app.play?.world.global("cost") == .int(7))
   }
-  @Test func `somebody else sees the same run and the learner's words`() throws {
+  @Test(.long) func `somebody else sees the same run and the learner's words`() throws {
     var app = try chat()
     press("down right down right", &app)
     playRound(&app)
@@ -78,7 +79,7 @@ import Testing
     run("seek end", &app)
     #expect(app.play?.world.digest == digest)
   }
-  @Test func `twelve questions end the course, and how sure one is can be corrected there`() throws {
+  @Test(.long) func `twelve questions end the course, and how sure one is can be corrected there`() throws {
     var app = home.app()
     try app.open(lesson: FinalReview.lastLesson, step: "other")
     press("enter enter enter enter 2 2 3", &app)

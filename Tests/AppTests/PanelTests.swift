@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -91,9 +92,8 @@ import Testing
 
   // MARK: Charts
 
-  @Test(arguments: GlyphLevel.allCases) func `the cursor of the charts changes no height`(_ level: GlyphLevel)
-    throws
-  {
+  @Test(.long, arguments: GlyphLevel.allCases)
+  func `the cursor of the charts changes no height`(_ level: GlyphLevel) throws {
     var play = try Play.free("queue-server", seed: 3, Size(140, 40))
     for line in ["seek 42s", "view charts"] { _ = play.run(line: line) }
     let theme = Theme(.dark, glyphs: level), rect = try #require(play.layout[.chart])

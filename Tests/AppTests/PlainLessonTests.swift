@@ -2,6 +2,7 @@ import Systems
 import Engine
 import Foundation
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import Testing
@@ -25,9 +26,7 @@ import Testing
 
   @Test func `there are lessons to take`() { #expect(Self.ids.count >= 3) }
 
-  @Test(arguments: ids) func `a lesson is taken to its end, and the same lines say the same`(_ id: String)
-    throws
-  {
+  @Test(.long, arguments: ids) func `a lesson is taken to its end`(_ id: String) throws {
     let home = Home()
     let learner = try Self.learner(home, id)
     #expect(learner.takeLesson(), "\(learner.transcript.joined(separator: "\n"))")
@@ -41,12 +40,17 @@ import Testing
     #expect(learner.transcript.suffix(8).contains { $0.hasPrefix("Lesson done: \(title.prefix(20))") })
     #expect(home.files.progressFile.read().progress.state(of: id) == .done)
     #expect(learner.lesson.farewell.isEmpty)
-
-    let again = try Self.learner(Home(), id)
-    for line in learner.typed { again.type(line) }
-    #expect(again.transcript == learner.transcript)
     learner.type("")
     #expect(learner.lesson.isOver)
+  }
+
+  /// A sweep takes all lessons. The digests of all systems are compared in every run.
+  @Test(.long, arguments: ids.enumerated().filter { isSweep || $0.offset % 10 == 0 }.map(\.element))
+  func `the same lines say the same`(_ id: String) throws {
+    let learner = try Self.learner(Home(), id), again = try Self.learner(Home(), id)
+    #expect(learner.takeLesson())
+    for line in learner.typed { again.type(line) }
+    #expect(again.transcript == learner.transcript)
   }
 
   @Test func `a listener is told the numbers of events, and labels two of them by these`() throws {
@@ -70,7 +74,7 @@ import Testing
   }
 
   /// All lessons are taken at the narrowest width, where a line is most likely not to fit.
-  @Test(arguments: ids.map { ($0, 20) } + ids.prefix(5).flatMap { [($0, 40), ($0, 72)] })
+  @Test(.long, arguments: ids.map { ($0, 20) } + ids.prefix(5).flatMap { [($0, 40), ($0, 72)] })
   func `every line fits, and none moves a cursor or leaves ASCII where that is all there is`(
     _ id: String, _ width: Int
   ) throws {
@@ -229,7 +233,7 @@ import Testing
     }
   }
 
-  @Test(arguments: 1...3) func `hundreds of lines of anything trap nowhere`(_ seed: UInt64) throws {
+  @Test(.long, arguments: 1...3) func `hundreds of lines of anything trap nowhere`(_ seed: UInt64) throws {
     var random = Splitmix(seed)
     let ids = Self.ids
     let learner = try Self.learner(Home(), ids[random.next(ids.count)])

@@ -1,5 +1,6 @@
 import Foundation
 import Lessons
+import Sampling
 import TUI
 import Testing
 
@@ -123,7 +124,7 @@ import Testing
     #expect(outcome.progress.lessons == ["a"])
   }
 
-  @Test func aLockThatIsHeldForLongIsSaidAndNothingIsWritten() throws {
+  @Test(.long) func aLockThatIsHeldForLongIsSaidAndNothingIsWritten() throws {
     let folder = try Folder()
     _ = folder.file.apply([.finish("a")], known: .init())
     let lock = open(folder.file.path + ".lock", O_RDWR)

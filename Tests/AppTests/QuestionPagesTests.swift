@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import Testing
@@ -9,13 +10,13 @@ import Testing
 /// Questions of all lessons as a learner comes to them.
 @Suite struct QuestionPagesTests {
   /// The lesson at each of its open questions, with nothing played on the way.
-  private static func questions(_ path: String, _ size: Size, _ theme: (inout Play) -> Void) throws {
+  private static func questions(_ path: String) throws -> [Play] {
     let lesson = try TextScenes.lesson(path)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
-    play.size = size
+    var questions: [Play] = []
     for _ in 0..<300 where play.lesson?.isFinished == false {
       if play.lesson?.isQuestionOpen == true {
-        theme(&play)
+        questions.append(play)
         _ = play.run(line: "answer 1 sure 1")
       }
       if case .contrast = play.lesson?.page.task, play.lesson?.stage == .open, play.lesson?.runEnd == nil {
@@ -24,20 +25,25 @@ import Testing
       _ = play.run(line: "next")
     }
     try #require(play.lesson?.isFinished == true, "\(path) does not end")
+    return questions
   }
 
-  @Test(arguments: try TextScenes.lessonPaths, [Size(80, 24), Size(100, 30), Size(100, 24), Size(140, 40)])
+  @Test(.long, arguments: try TextScenes.lessonPaths)
   func `every option of every question is seen without scrolling, before and after one is picked`(
-    _ path: String, _ size: Size
+    _ path: String
   ) throws {
-    try Self.questions(path, size) { play in
-      let place = "\(path), step \(play.lesson?.step.id ?? ""): \(size.width)x\(size.height)"
-      #expect(play[LessonPanel.self].lastOffset(in: play) == 0, "\(place)")
-      let before = play.layout
-      _ = play.update(.character("1"))
-      #expect(play[LessonPanel.self].lastOffset(in: play) == 0 && play.layout == before, "picked, \(place)")
-      _ = play.update(.character("2"))
-      #expect(play[LessonPanel.self].lastOffset(in: play) == 0, "sure, \(place)")
+    for question in try Self.questions(path) {
+      for size in [Size(80, 24), Size(100, 30), Size(100, 24), Size(140, 40)] {
+        var play = question
+        play.size = size
+        let place = "\(path), step \(play.lesson?.step.id ?? ""): \(size.width)x\(size.height)"
+        #expect(play[LessonPanel.self].lastOffset(in: play) == 0, "\(place)")
+        let before = play.layout
+        _ = play.update(.character("1"))
+        #expect(play[LessonPanel.self].lastOffset(in: play) == 0 && play.layout == before, "picked, \(place)")
+        _ = play.update(.character("2"))
+        #expect(play[LessonPanel.self].lastOffset(in: play) == 0, "sure, \(place)")
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import Sampling
 import Systems
 import TUI
 import Testing
@@ -77,7 +78,7 @@ import Testing
     #expect(Set(commands) == [[down(0), down(1)], [down(0), down(2)]])
   }
 
-  @Test func `a recording goes on in a new file before it is too long to be read`() throws {
+  @Test(.long) func `a recording goes on in a new file before it is too long to be read`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()
     try app.open(system: "heartbeat-failover")

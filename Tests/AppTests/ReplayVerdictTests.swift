@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import Testing
@@ -28,7 +29,7 @@ import Testing
     play.drawn().rows.contains { $0.contains(word) }
   }
 
-  @Test func `the verdict shows when the replay was played to its end, not before`() throws {
+  @Test(.long) func `the verdict shows when the replay was played to its end, not before`() throws {
     var play = try Self.atContrast()
     let end = try #require(play.lesson?.runEnd)
     #expect(play.isPlaying && play.session.now == .zero && end > .zero)

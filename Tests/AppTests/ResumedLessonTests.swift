@@ -1,6 +1,7 @@
 import Engine
 import Foundation
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import Testing
@@ -45,7 +46,7 @@ import Testing
     #expect(play.lesson?.stage == .done)
   }
 
-  @Test func `labels and fog count again after a long recording went on in a new file`() throws {
+  @Test(.long) func `labels and fog count again after a long recording went on in a new file`() throws {
     let home = Home()
     _ = try Self.resumed(home, after: ["label p 3 q 2 before", "fog q", "fog off"])
     let long = try #require(home.files.entries().first).path
@@ -70,7 +71,7 @@ import Testing
     #expect(play.lesson?.marks(in: play.session).first?.holds == false)
   }
 
-  @Test func `fog is where it was, in a lesson and in free play`() throws {
+  @Test(.long) func `fog is where it was, in a lesson and in free play`() throws {
     let home = Home()
     #expect(try Self.resumed(home, after: ["fog q"]).fog == NodeID(1))
     #expect(try Self.resumed(home, after: ["fog q", "fog off"]).fog == nil)

@@ -1,5 +1,6 @@
 import Foundation
 import Lessons
+import Sampling
 import TUI
 import Testing
 
@@ -126,19 +127,21 @@ import Testing
     #expect(app.menu.rows[0].view.title == "Review (1 due)")
   }
 
-  @Test func noSizeTrapsAndNothingIsDrawnOutside() throws {
-    for keys in ["v", "v down", "v 1 2", "v 1 2 enter", "v 1 2 enter pgdn pgdn enter", "v q"] {
+  @Test(.long) func noSizeTrapsAndNothingIsDrawnOutside() throws {
+    for keys in ["", "down", "1 2", "1 2 enter", "1 2 enter pgdn pgdn enter", "q"] {
       let home = try Self.home()
-      var app = home.app()
+      var opened = home.app()
+      try Self.press("v", &opened)
       for size in ViewSweepTests.tiny + ViewSweepTests.edges {
+        var app = opened
         app.see(size)
         try Self.press(keys, &app)
-        let canvas = app.frame(size)
+        let canvas = app.frame(size), review = Self.review(in: app)
         #expect(canvas.size == size)
         if let cursor = canvas.cursor { #expect(Rect(size).contains(cursor), "\(keys) at \(size)") }
         try Self.press("q", &app)
         if !app.isInMenu { Issue.record("\(keys) at \(size): q leaves") }
-        guard let review = Self.review(in: app) else { continue }
+        guard let review else { continue }
         var wide = Canvas(Size(size.width + 4, size.height + 4))
         let rect = Rect(x: 2, y: 2, width: size.width, height: size.height)
         ReviewPane(review, theme: Theme(.dark, glyphs: .ascii)).draw(on: &wide, in: rect)
@@ -150,9 +153,8 @@ import Testing
     }
   }
 
-  @Test(arguments: 1...4 as ClosedRange<UInt64>) func anyKeysLeaveEveryAnswerInTheFileAndTrapNowhere(
-    _ seed: UInt64
-  ) throws {
+  @Test(.long, arguments: 1...4 as ClosedRange<UInt64>)
+  func anyKeysLeaveEveryAnswerInTheFileAndTrapNowhere(_ seed: UInt64) throws {
     let home = try Self.home()
     var app = home.app(), random = Splitmix(seed)
     var size = Size(80, 24), count = 0

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import TUI
 import Testing
@@ -55,7 +56,7 @@ import Testing
 
   // MARK: Straight links
 
-  @Test func `in rooms from a half screen on no link of three nodes bends around a client`() {
+  @Test(.long) func `in rooms from a half screen on no link of three nodes bends around a client`() {
     for width in 58...110 {
       for height in 19...40 {
         let room = Rect(x: 1, y: 1, width: width, height: height)
@@ -71,7 +72,8 @@ import Testing
 
   // MARK: Names on the tapes that are compared
 
-  @Test(arguments: [Size(40, 24), Size(59, 30), Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
+  @Test(
+    .long, arguments: [Size(40, 24), Size(59, 30), Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
   func `each compared tape begins with the name of its run`(_ size: Size) throws {
     let rows = try CompareTests.scene(size).drawn().rows
     let names = size.width < 80 ? ["alone"] : ["alone", "majority"]
@@ -132,7 +134,7 @@ import Testing
 
   // MARK: Lessons
 
-  @Test(arguments: [Size(80, 24), Size(84, 26)])
+  @Test(.long, arguments: [Size(80, 24), Size(84, 26)])
   func `the goal on timeouts has cards, the table and all of its text on a small screen`(
     _ size: Size
   ) throws {

@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -38,7 +39,7 @@ import Wording
     return play.drawn(theme).part(rect.inset(by: 1)).rows
   }
 
-  @Test(arguments: [3, 5, 9], ScreenTests.sizes)
+  @Test(.long, arguments: [3, 5, 9], ScreenTests.sizes)
   func `a loss is never on the line of a node, and those of one burst have one sign`(
     _ nodes: Int, _ size: Size
   ) throws {
@@ -140,7 +141,7 @@ import Wording
     return seen
   }
 
-  @Test(arguments: ScreenTests.sizes)
+  @Test(.long, arguments: ScreenTests.sizes)
   func `the signs are what the vector clocks say when the selected event is outside of the picture`(
     _ size: Size
   ) throws {
@@ -281,7 +282,7 @@ import Wording
     }
   }
 
-  @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40)], ["see", "label", "three-more"])
+  @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40)], ["see", "label", "three-more"])
   func `the events that happened-before asks about are in the picture, with their letters`(
     _ size: Size, _ step: String
   ) throws {

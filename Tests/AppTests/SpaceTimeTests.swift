@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -128,7 +129,7 @@ import Workloads
     }
   }
 
-  @Test(arguments: ["heartbeat-failover", "replicated-kv", "raft-shaped"])
+  @Test(.long, arguments: ["heartbeat-failover", "replicated-kv", "raft-shaped"])
   func `before, after and concurrent are what the vector clocks of the engine say`(_ name: String) throws {
     let entry =
       try Catalog.netsplit[name] ?? #require(name == "raft-shaped" ? Workload.raftShaped.system : nil)
@@ -316,7 +317,7 @@ import Workloads
     #expect(play[SpaceTimePanel.self].selected?.node == NodeID(2))
   }
 
-  @Test func `it never draws outside of its rect, at any size`() throws {
+  @Test(.long) func `it never draws outside of its rect, at any size`() throws {
     let play = try Self.scene(Size(140, 40))
     let world = play.world
     var state: UInt64 = 11
@@ -347,7 +348,7 @@ import Workloads
     }
   }
 
-  @Test func `random keys in the view trap nowhere`() throws {
+  @Test(.long) func `random keys in the view trap nowhere`() throws {
     let keys = [
       "up", "down", "left", "right", "enter", "1", "2", "3", "t", "v", ".", ",", "z", "c", "escape",
     ]
@@ -362,7 +363,7 @@ import Workloads
     }
   }
 
-  @Test func `a frame of a long run reads no more than the window`() throws {
+  @Test(.long) func `a frame of a long run reads no more than the window`() throws {
     let card = Workload.raftShaped.system.schema.description
     var world = Workload.raftShaped.system
       .make(Setup(seed: 1, roster: Roster(nodes: card.nodes, clients: card.clients)))

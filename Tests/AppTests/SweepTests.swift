@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Systems
 import TUI
 import Testing
@@ -27,7 +28,7 @@ import Testing
     }
   }
 
-  @Test func `no pane draws outside of its rect or traps at any size`() {
+  @Test(.long) func `no pane draws outside of its rect or traps at any size`() {
     for pane in Self.panes(Theme()) {
       for width in [0, 1, 2, 3, 5, 8, 13, 20, 31, 45, 60, 78] {
         for height in [0, 1, 2, 3, 4, 5, 7, 9, 13, 22] {
@@ -46,7 +47,7 @@ import Testing
     }
   }
 
-  @Test func `the plainest level is ASCII only and mono has no colours`() {
+  @Test(.long) func `the plainest level is ASCII only and mono has no colours`() {
     for pane in Self.panes(Theme(.mono, glyphs: .ascii)) {
       for size in [Size(30, 8), Size(63, 19), Size(120, 40)] {
         var canvas = Canvas(size)
@@ -59,7 +60,7 @@ import Testing
     }
   }
 
-  @Test func `no card covers another for up to nine nodes and six clients in any shape`() {
+  @Test(.long) func `no card covers another for up to nine nodes and six clients in any shape`() {
     let rects = [(38, 10), (61, 17), (78, 11), (78, 16), (98, 30), (130, 44), (20, 4)].map {
       Rect(x: 1, y: 1, width: $0.0, height: $0.1)
     }
@@ -100,7 +101,7 @@ import Testing
     }
   }
 
-  @Test func `every system of the catalog can be drawn while it runs`() {
+  @Test(.long) func `every system of the catalog can be drawn while it runs`() {
     for entry in Catalog.netsplit.all {
       let card = entry.schema.description
       var world = entry.make(Setup(seed: 7, roster: Roster(nodes: card.nodes, clients: card.clients)))

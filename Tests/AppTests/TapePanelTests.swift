@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Systems
 import TUI
 import Testing
@@ -32,7 +33,7 @@ import Testing
     }
   }
 
-  @Test(arguments: [Size(80, 24), Size(100, 30), Size(200, 60), Size(44, 12)])
+  @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(200, 60), Size(44, 12)])
   func `the end of a long tape is seen, a sign says that there is more, and left leads to the start`(
     _ size: Size
   ) throws {

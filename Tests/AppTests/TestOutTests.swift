@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import TUI
 import Testing
 
@@ -36,7 +37,7 @@ import Testing
     "two-generals",
   ]
 
-  @Test func `the stretch of the last lesson, without a hint, passes the chapter`() throws {
+  @Test(.long) func `the stretch of the last lesson, without a hint, passes the chapter`() throws {
     let home = Home()
     var app = try Self.opened(home)
     #expect(try #require(Self.run(app)).status.hasPrefix("Test-out: reach this without a hint"))

@@ -1,4 +1,5 @@
 import TUI
+import Sampling
 import Testing
 
 @testable import App
@@ -59,7 +60,7 @@ import Testing
     return lessons + others + TextScenes.bars(theme)
   }
 
-  @Test func `no text pane draws outside of its rect or traps at any size`() throws {
+  @Test(.long) func `no text pane draws outside of its rect or traps at any size`() throws {
     for pane in try Self.panes(Theme()) {
       for width in [0, 1, 2, 3, 4, 5, 6, 8, 13, 24, 37, 60, 76] {
         for height in [0, 1, 2, 3, 4, 5, 6, 7, 9, 13, 20] {
@@ -79,7 +80,7 @@ import Testing
     }
   }
 
-  @Test func `text panes are ASCII at the plainest level and have no colours in mono`() throws {
+  @Test(.long) func `text panes are ASCII at the plainest level and have no colours in mono`() throws {
     for pane in try Self.panes(Theme(.mono, glyphs: .ascii)) {
       for size in [Size(20, 4), Size(80, 24), Size(200, 60)] {
         var canvas = Canvas(size)
@@ -100,7 +101,7 @@ import Testing
     return canvas.rows
   }
 
-  @Test func `the picked option and how sure one is stay in sight in every slot of a lesson`() throws {
+  @Test(.long) func `the picked option and how sure one is stay in sight in every slot of a lesson`() throws {
     for name in ["picked", "sure"] {
       for size in [Size(80, 5), Size(37, 19), Size(42, 30)] {
         let shown = rows(LessonPane(try TextScenes.page(name), theme: Theme()), size).joined()

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -80,7 +81,7 @@ import Testing
     #expect(app.play?.status == wanted.play?.status)
   }
 
-  @Test func `a long seek keeps the keys that are pressed meanwhile`() throws {
+  @Test(.long) func `a long seek keeps the keys that are pressed meanwhile`() throws {
     var app = try app()
     for key in [.character(":")] + "seek 1h".unicodeScalars.map(Key.character) + [.enter] {
       _ = app.update(key)
@@ -112,7 +113,7 @@ import Testing
     return reads
   }
 
-  @Test func `a frame reads no more of a long run than of a short one`() throws {
+  @Test(.long) func `a frame reads no more of a long run than of a short one`() throws {
     let short = try reads(after: Instant.zero + .seconds(60)),
       long = try reads(after: Instant.zero + .seconds(600))
     for (panel, count) in long {

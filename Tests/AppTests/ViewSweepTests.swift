@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import Sampling
 import TUI
 import Testing
 
@@ -10,12 +11,11 @@ import Testing
 @Suite struct ViewSweepTests {
   /// All sizes from nothing to 12x5, and some up to where the program says that there is too little room.
   ///
-  /// `NETSPLIT_SWEEP=1` takes every one of those.
+  /// A sweep takes every one of those.
   static let tiny: [Size] = {
-    let isLong = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] == "1"
     var sizes = (0...12).flatMap { width in (0...5).map { Size(width, $0) } }
-    for width in stride(from: 13, through: 39, by: isLong ? 1 : 5) {
-      for height in stride(from: 6, through: 11, by: isLong ? 1 : 2) { sizes.append(Size(width, height)) }
+    for width in stride(from: 13, through: 39, by: isSweep ? 1 : 5) {
+      for height in stride(from: 6, through: 11, by: isSweep ? 1 : 2) { sizes.append(Size(width, height)) }
     }
     return sizes
   }()
@@ -58,7 +58,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Views.names) func `no view traps or leaves its rectangle`(_ name: String) throws {
+  @Test(.long, arguments: Views.names) func `no view traps or leaves its rectangle`(_ name: String) throws {
     let content = try Views.content(name, Size(100, 30))
     for (part, draw) in Self.parts(content) {
       for size in Self.tiny {
@@ -80,7 +80,8 @@ import Testing
     }
   }
 
-  @Test(arguments: Views.names) func `every view is a whole screen at every size`(_ name: String) throws {
+  @Test(.long, arguments: Views.names)
+  func `every view is a whole screen at every size`(_ name: String) throws {
     for size in Self.tiny + Self.edges {
       let content = try Self.made.value(name)
       let rich = content.canvas(size), plain = content.canvas(size, Theme(.dark, glyphs: .ascii))
@@ -95,7 +96,7 @@ import Testing
   }
   private static let made = Made()
 
-  @Test func `every sign on the screens is one column wide for the C library too`() throws {
+  @Test(.long) func `every sign on the screens is one column wide for the C library too`() throws {
     let name = try #require(dlsym(nil, "wcwidth"))
     let columns = unsafeBitCast(name, to: (@convention(c) (Int32) -> Int32).self)
     let locale = try #require(newlocale(LC_CTYPE_MASK, "C.UTF-8", nil))

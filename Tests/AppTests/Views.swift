@@ -1,6 +1,7 @@
 import Engine
 import Foundation
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -162,12 +163,12 @@ enum Views {
   /// The views whose pictures are here and nowhere else.
   static let pictured = Views.recipes.filter { !$0.value.isPictured }.keys.sorted()
 
-  @Test(arguments: pictured) func `every view looks as reviewed`(_ name: String) throws {
+  @Test(.long, arguments: pictured) func `every view looks as reviewed`(_ name: String) throws {
     try Golden.look(at: "view-\(name)", sizes: [Size(80, 24)]) { try Views.content(name, $0).canvas($0, $1) }
   }
 
-  @Test(arguments: ["tree", "tiers", "regions"]) func `every shape looks as reviewed`(_ shape: String) throws
-  {
+  @Test(.long, arguments: ["tree", "tiers", "regions"])
+  func `every shape looks as reviewed`(_ shape: String) throws {
     let screen = Self.screen(shape)
     try Golden.look(at: "shape-\(shape)") { screen.draw($0, $1) }
   }

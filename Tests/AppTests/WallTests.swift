@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Testing
 import TUI
 import Wording
@@ -48,7 +49,7 @@ import Wording
     return scene
   }
 
-  @Test func `a wall has every card whole on its own side, and few corners`() {
+  @Test(.long) func `a wall has every card whole on its own side, and few corners`() {
     for size in Self.sizes {
       for count in [3, 4, 5, 7, 9] {
         let (cards, room) = Self.cards(count, size)
@@ -89,7 +90,7 @@ import Wording
     #expect(alone.isEmpty, "\(what) has stones without neighbours")
   }
 
-  @Test(arguments: GlyphLevel.allCases)
+  @Test(.long, arguments: GlyphLevel.allCases)
   func `no label and no loss stands in the wall, and each side says how large it is`(_ glyphs: GlyphLevel) {
     let theme = Theme(.mono, glyphs: glyphs)
     for size in Self.sizes {
@@ -125,7 +126,7 @@ import Wording
     #expect(small.contains("n1 I") && small.contains("n2 II"), "\(small)")
   }
 
-  @Test func `the picture of a partition is as reviewed`() throws {
+  @Test(.long) func `the picture of a partition is as reviewed`() throws {
     for (count, cut) in [(3, 1), (5, 2), (9, 4)] {
       let first = Array(0..<cut) + [count], second = Array(cut..<count) + [count + 1]
       try Golden.look(at: "wall-\(count)", sizes: [Size(63, 19), Size(80, 13)]) {

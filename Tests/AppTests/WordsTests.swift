@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -47,9 +48,8 @@ import Wording
     return play
   }
 
-  @Test(arguments: systems) func `no disk and no memory shows how it is written in the program`(
-    _ system: String
-  ) throws {
+  @Test(.long, arguments: systems)
+  func `no disk and no memory shows how it is written in the program`(_ system: String) throws {
     let play = try play(system)
     for id in play.roster.ids {
       let pane = InspectorPane(play.seenScene, selection: .node(id), theme: Theme())
@@ -62,9 +62,8 @@ import Wording
     }
   }
 
-  @Test(arguments: systems) func `no panel has a time in the form of the command line`(
-    _ system: String
-  ) throws {
+  @Test(.long, arguments: systems)
+  func `no panel has a time in the form of the command line`(_ system: String) throws {
     var play = try play(system)
     for size in [Size(140, 40), Size(200, 60)] {
       play.size = size

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -18,7 +19,7 @@ import Workloads
   }
   private func screen(_ play: Play) -> String { play.drawn().rows.joined(separator: "\n") }
 
-  @Test func `a long seek has a bar and ends where a short one would`() throws {
+  @Test(.long) func `a long seek has a bar and ends where a short one would`() throws {
     var play = try play("heartbeat-failover", "seek 1h")
     #expect(play.isWorking)
     play.work()
@@ -32,7 +33,7 @@ import Workloads
     #expect(play.world.digest == other.world.digest)
   }
 
-  @Test func `Esc stops a seek where it is, and what was passed stays`() throws {
+  @Test(.long) func `Esc stops a seek where it is, and what was passed stays`() throws {
     var play = try play("heartbeat-failover", "seek 1h")
     for _ in 0..<3 { play.work() }
     _ = play.update(.character("c"))
@@ -78,7 +79,7 @@ import Workloads
     #expect(play.status == "1 fault plan of a minute each: every promise has held.")
   }
 
-  @Test func `chaos says where it does not belong`() throws {
+  @Test(.long) func `chaos says where it does not belong`() throws {
     var play = Play.free(Workload.pingPong.system)
     _ = play.run(line: "chaos")
     #expect(!play.isWorking && play.status.contains("promises nothing"))

@@ -1,5 +1,5 @@
 import Engine
-import Foundation
+import Sampling
 import Testing
 
 @testable import Checkers
@@ -48,8 +48,7 @@ private func follows<M: Model>(_ history: History, _ model: M) throws -> Verdict
 }
 
 /// All histories of up to three operations are compared, and a sample of the larger ones; or all.
-private let isLong = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != nil
-private let strides = isLong ? [1, 1, 1, 1, 1] : [1, 1, 1, 11, 499]
+private let strides = isSweep ? [1, 1, 1, 1, 1] : [1, 1, 1, 11, 499]
 
 private func compare<M: Model>(_ name: ModelName, _ model: M) throws {
   var compared = 0, impossible = 0
@@ -95,7 +94,7 @@ private func checkLinearization<M: Model>(_ report: Report, _ history: History, 
 }
 
 @Suite struct BruteForceTests {
-  @Test(arguments: ModelName.allCases)
+  @Test(.long, arguments: ModelName.allCases)
   func searchAndFrontierAgreeWithTheDefinitionOnAllSmallHistories(name: ModelName) throws {
     switch name {
     case .register, .casRegister, .etcdRegister, .log: try compare(name, Register(name))

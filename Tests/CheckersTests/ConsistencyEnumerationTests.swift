@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import Sampling
 import Testing
 
 private let guarantees: [Consistency] = [
@@ -45,7 +46,7 @@ private func compare(_ history: History, _ counts: inout [Consistency: Int]) thr
   return nil
 }
 
-@Test(arguments: 1...4) func everySmallHistoryIsJudgedAsItsDefinitionSays(size: Int) throws {
+@Test(.long, arguments: 1...4) func everySmallHistoryIsJudgedAsItsDefinitionSays(size: Int) throws {
   let contents = ["wx1", "wx2", "rx-", "rx1", "rx2", "wy1", "wy2", "ry-", "ry1", "ry2"]
   let shapes: [String] =
     switch size {
@@ -109,7 +110,7 @@ private func randomHistory(_ seed: UInt64) -> History {
   return history
 }
 
-@Test func randomHistoriesAreJudgedAsTheirDefinitionsSay() throws {
+@Test(.long) func randomHistoriesAreJudgedAsTheirDefinitionsSay() throws {
   var counts: [Consistency: Int] = [:]
   for seed in 1...UInt64(6000) {
     let history = randomHistory(seed)

@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import Sampling
 import Testing
 
 /// The promises that a history breaks, as names of what is found.
@@ -281,7 +282,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     #expect(try Consistency.sequential.check(history).verdict == .ok)
   }
 
-  @Test func aSequentialHistoryOfTheUsualSizeIsJudgedWithinFewSteps() throws {
+  @Test(.long) func aSequentialHistoryOfTheUsualSizeIsJudgedWithinFewSteps() throws {
     var random = Random(seed: 7, stream: "store")
     var held: [Int: Value] = [:]
     var history = History(processes: ["a", "b", "c", "d", "e"])

@@ -1,6 +1,7 @@
 import Checkers
 import Engine
 import Foundation
+import Sampling
 import Testing
 
 /// Real histories, which lie beside the project.
@@ -257,7 +258,7 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
     expectRefusal(text, message)
   }
 
-  @Test(.enabled(if: Oracles.isThere, "the real histories lie beside the project"))
+  @Test(.long, .enabled(if: Oracles.isThere, "the real histories lie beside the project"))
   func everyRealHistoryIsReadAndComesBackFromItsText() throws {
     let rows = try Oracles.rows()
     #expect(rows.count == 58)

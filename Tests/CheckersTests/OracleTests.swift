@@ -1,5 +1,6 @@
 import Checkers
 import Foundation
+import Sampling
 import Testing
 
 /// Real histories, with the verdicts that Porcupine gives them.
@@ -15,7 +16,7 @@ import Testing
     }
   }
 
-  @Test(.enabled(if: Oracles.isThere))
+  @Test(.long, .enabled(if: Oracles.isThere))
   func everyRealHistoryGetsItsVerdict() throws {
     let table = try Oracles.text("expected.tsv").split(separator: "\n").dropFirst()
     #expect(table.count == 58)
@@ -30,7 +31,7 @@ import Testing
   }
 
   /// The counts of Porcupine, whose list of ends has the same order.
-  @Test(.enabled(if: Oracles.isThere), arguments: [("002", 1_177_310), ("007", 887_001)])
+  @Test(.long, .enabled(if: Oracles.isThere), arguments: [("002", 1_177_310), ("007", 887_001)])
   func theSearchTakesAsManyStepsAsPorcupines(number: String, steps: Int) throws {
     let history = try HistoryText.read(Oracles.text("etcd/etcd_\(number).log"))
     #expect(try Linearizability.check(history, model: .etcdRegister).steps == steps)

@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import Sampling
 import Testing
 
 /// Whether some order of the transactions explains what all of them read: tried one by one.
@@ -117,7 +118,7 @@ private func smallHistory(_ kind: Transactions.Kind, _ seed: UInt64) -> History 
     .serializable, .strongSessionSerializable, .strictSerializable,
   ]
 
-  @Test func listsThatAreReadInTheEndAreJudgedAsAllSerialOrdersAre() throws {
+  @Test(.long) func listsThatAreReadInTheEndAreJudgedAsAllSerialOrdersAre() throws {
     var counts: [Verdict: Int] = [:]
     for seed in 1...UInt64(800) {
       let history = smallHistory(.listAppend, seed)
@@ -133,7 +134,7 @@ private func smallHistory(_ kind: Transactions.Kind, _ seed: UInt64) -> History 
     #expect(counts[.ok] ?? 0 > 300 && counts[.notOk] ?? 0 > 300, "\(counts)")
   }
 
-  @Test func registersThatAreNotOkHaveNoSerialOrder() throws {
+  @Test(.long) func registersThatAreNotOkHaveNoSerialOrder() throws {
     var found = 0, missed = 0
     for seed in 1...UInt64(800) {
       let history = smallHistory(.register, seed)

@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -19,7 +20,7 @@ import Testing
     try text.replacing(old, with: new).write(toFile: path, atomically: true, encoding: .utf8)
   }
 
-  @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40)])
+  @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40)])
   func `a saved file is seen at once, a broken one is said and the version before stays`(_ size: Size) throws
   {
     let home = try Home()

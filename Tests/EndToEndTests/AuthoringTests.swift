@@ -1,10 +1,11 @@
 import Foundation
+import Sampling
 import TestSupport
 import Testing
 
 /// What somebody does who writes a lesson.
 @Suite struct AuthoringTests {
-  @Test func theSkeletonOfEverySystemChecksAndProves() throws {
+  @Test(.long) func theSkeletonOfEverySystemChecksAndProves() throws {
     let program = try Program()
     let systems = try program.run("systems").outputLines.map { String($0.prefix { $0 != " " }) }
     #expect(systems.count >= 3)
@@ -51,9 +52,11 @@ import Testing
   }
 
   /// The system that is copied is one of the catalog: what holds of it by all other tests holds of the copy.
-  @Test(arguments: [
-    ("ant", "Ant"), ("a-system-whose-name-has-forty-characters", "ASystemWhoseNameHasFortyCharacters"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("ant", "Ant"), ("a-system-whose-name-has-forty-characters", "ASystemWhoseNameHasFortyCharacters"),
+    ])
   func aNewSystemIsASystemOfTheCatalogUnderAnotherName(_ name: String, _ type: String) throws {
     let program = try Program(), folder = try checkout(program)
     func text(_ path: String) throws -> String {
@@ -83,7 +86,7 @@ import Testing
     #expect(try program.run("check", path).code == 0 && program.run("prove", path).code == 0)
   }
 
-  @Test func aSystemIsRefusedWhereItHasNoPlaceOrItsNameIsTaken() throws {
+  @Test(.long) func aSystemIsRefusedWhereItHasNoPlaceOrItsNameIsTaken() throws {
     let program = try Program(), folder = try checkout(program)
     for (name, code, words) in [
       ("Raft", 64, "is no name for a system"), ("a--b", 64, "is no name for a system"),

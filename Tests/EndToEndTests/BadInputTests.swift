@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import TestSupport
 import Testing
 
@@ -154,7 +155,7 @@ import Testing
       kinds: [.recording]),
   ]
 
-  @Test(arguments: spoiled)
+  @Test(.long, arguments: spoiled)
   func aSpoiledFileIsRefusedWithItsPlace(_ spoiled: Spoiled) throws {
     let program = try Program()
     for kind in spoiled.kinds {
@@ -167,7 +168,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Kind.allCases)
+  @Test(.long, arguments: Kind.allCases)
   func whatIsNoTextIsRefused(_ kind: Kind) throws {
     let program = try Program()
     let sound = Data(try kind.sound().utf8)
@@ -185,7 +186,7 @@ import Testing
     }
   }
 
-  @Test(arguments: Kind.allCases)
+  @Test(.long, arguments: Kind.allCases)
   func aFileThatIsCutNeverEndsInACrash(_ kind: Kind) throws {
     let program = try Program()
     let bytes = Data(try kind.sound().utf8)

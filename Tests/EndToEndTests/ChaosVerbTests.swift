@@ -1,4 +1,5 @@
 import TUI
+import Sampling
 import TestSupport
 import Testing
 
@@ -107,7 +108,7 @@ import Testing
     #expect(result.isPlain)
   }
 
-  @Test func anInterruptPrintsWhatWasDoneSoFar() throws {
+  @Test(.long) func anInterruptPrintsWhatWasDoneSoFar() throws {
     let command =
       "\"$0\" chaos heartbeat-failover --set rule=majority --seeds 0...99999 & sleep 2; "
       + "kill -INT $!; wait $!; echo status $?"

@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import TestSupport
 import Testing
 
@@ -47,7 +48,7 @@ import Testing
     #expect(try FileManager.default.contentsOfDirectory(atPath: place.folder) == ["netsplit"])
   }
 
-  @Test func `files are checked and proved as everywhere`() throws {
+  @Test(.long) func `files are checked and proved as everywhere`() throws {
     let place = try EmptyPlace(), path = "\(Home.lessons)/05-agreement/21-split-brain.lesson.md"
     try FileManager.default.copyItem(atPath: path, toPath: "\(place.folder)/mine.lesson.md")
     for arguments in [
@@ -73,7 +74,7 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct TranslationEndToEndTests {
   private static let path = "\(Home.lessons)/05-agreement/21-split-brain"
 
-  @Test func `a lesson is told in German where that is asked for or the environment says so`() throws {
+  @Test(.long) func `a lesson is told in German where that is asked for or the environment says so`() throws {
     for (arguments, environment) in [
       (["--lang", "de"], [:]), ([], ["LANG": "de_AT.UTF-8"]), (["--lang", "de"], ["LANG": "en_GB.UTF-8"]),
       ([], ["LC_MESSAGES": "de_DE", "LANG": "C.UTF-8"]),
@@ -111,7 +112,7 @@ import Testing
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test func `check tells what is not translated and what is wrong`() throws {
+  @Test(.long) func `check tells what is not translated and what is wrong`() throws {
     let home = try Home()
     let whole = try home.run(["check", Home.lessons])
     #expect(whole.status == .exited(0) && whole.errors == "", "\(whole.errors)")

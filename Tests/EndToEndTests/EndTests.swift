@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import Sampling
 import Systems
 import Sessions
 import TUI
@@ -27,7 +28,7 @@ import Testing
     shell.expectRestored(modes)
   }
 
-  @Test func `ctrl-z gives the terminal to the shell, and the time away is not played`() throws {
+  @Test(.long) func `ctrl-z gives the terminal to the shell, and the time away is not played`() throws {
     let (shell, modes) = try Home().visitFromShell(
       "play heartbeat-failover", then: "; echo stopped; read go; fg")
     try shell.type(":speed 1\r", until: "Speed x1:")
@@ -46,7 +47,7 @@ import Testing
     shell.expectRestored(modes)
   }
 
-  @Test(arguments: [SIGTERM, SIGHUP])
+  @Test(.long, arguments: [SIGTERM, SIGHUP])
   func `a signal ends the program by that signal, with its recording whole`(_ number: Int32) throws {
     let home = try Home()
     let (shell, modes) = try home.visitFromShell("play heartbeat-failover")
@@ -60,7 +61,7 @@ import Testing
     #expect(try home.run(["replay", "--headless"] + home.recordings).status == .exited(0))
   }
 
-  @Test(arguments: [SIGTRAP, SIGILL, SIGABRT, SIGSEGV])
+  @Test(.long, arguments: [SIGTRAP, SIGILL, SIGABRT, SIGSEGV])
   func `a crash leaves the terminal whole`(_ number: Int32) throws {
     let home = try Home()
     let (shell, modes) = try home.visitFromShell("play heartbeat-failover")
@@ -71,7 +72,8 @@ import Testing
     #expect(try home.recording().contains(" crash n2\n"))
   }
 
-  @Test func `a killed program has kept all but the last second, and the next start resumes it`() throws {
+  @Test(.long)
+  func `a killed program has kept all but the last second, and the next start resumes it`() throws {
     let home = try Home()
     let pty = try home.visit(["learn", "split-brain", "--step", "see"])
     try pty.type(":speed 1\r", until: "Speed x1:")
@@ -108,7 +110,7 @@ import Testing
     #expect(try home.run(["replay", "--headless"] + home.recordings).status == .exited(0))
   }
 
-  @Test func `a paused run sends nothing and uses no processor`() throws {
+  @Test(.long) func `a paused run sends nothing and uses no processor`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.type(">", until: "At 00:01.000.")
     try pty.settle(seconds: 0.3)

@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -17,7 +18,7 @@ import Testing
 
     """
 
-  @Test func `a recording is played and looked through, and not changed`() throws {
+  @Test(.long) func `a recording is played and looked through, and not changed`() throws {
     let home = try Home()
     let path = try home.write("seen.netsplit", Self.recorded)
     let pty = try home.visit(["replay", path])
@@ -56,7 +57,7 @@ import Testing
     #expect(pty.screen.text.contains("holds no run"), "\(pty.shown)")
   }
 
-  @Test(arguments: [[], ["learn", "hello-nodes"], ["play", "ping-stream"]])
+  @Test(.long, arguments: [[], ["learn", "hello-nodes"], ["play", "ping-stream"]])
   func `a folder that cannot be written is said, and the program works`(_ arguments: [String]) throws {
     let home = try Home()
     let file = try home.write("file", "in the way")
@@ -112,7 +113,7 @@ import Testing
     try pty.wait(forText: "1 lessons done")
   }
 
-  @Test(arguments: hostile)
+  @Test(.long, arguments: hostile)
   func `a lesson with control characters is refused by its place, and none reaches the terminal`(
     _ example: Hostile
   ) throws {

@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import TestSupport
 import Testing
 
@@ -104,7 +105,7 @@ import Testing
     }
   }
 
-  @Test func theLessonInTheReadmeForAuthorsProves() throws {
+  @Test(.long) func theLessonInTheReadmeForAuthorsProves() throws {
     let program = try Program()
     let readme = try String(contentsOfFile: "\(Program.lessons)/README.md", encoding: .utf8)
     let example = try #require(readme.components(separatedBy: "````markdown\n").dropFirst().first)

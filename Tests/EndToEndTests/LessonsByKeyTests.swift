@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -36,7 +37,7 @@ import Testing
     #expect(replay.status == .exited(0), "\(replay.errors)")
   }
 
-  @Test(arguments: sizes) func `hello-nodes is taken to its end`(_ size: Size) throws {
+  @Test(.long, arguments: sizes) func `hello-nodes is taken to its end`(_ size: Size) throws {
     let home = try Home()
     let pty = try begin(
       home, "Three machines that pretend to be one", size, first: "One answer, three machines")
@@ -73,7 +74,7 @@ import Testing
     try leave(pty, home)
   }
 
-  @Test(arguments: sizes) func `misbehaving-network is taken to its end`(_ size: Size) throws {
+  @Test(.long, arguments: sizes) func `misbehaving-network is taken to its end`(_ size: Size) throws {
     let home = try Home()
     let pty = try begin(home, "Make the inbox read 1 3 2 2 5", size, first: "Five numbers")
     try pty.proceed(to: "Hold one back")
@@ -114,7 +115,7 @@ import Testing
     try leave(pty, home)
   }
 
-  @Test(arguments: sizes) func `split-brain is taken to its end`(_ size: Size) throws {
+  @Test(.long, arguments: sizes) func `split-brain is taken to its end`(_ size: Size) throws {
     let home = try Home()
     let pty = try begin(home, "Two captains", size, first: "The silence on the line")
     try pty.proceed(to: "Cut the cable")

@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -20,13 +21,14 @@ import Testing
     "systems", "systems --json", "inspect ping-stream", "lessons", "lessons --card hello-nodes", "keys",
     "keys --json", "run ping-stream", "run ping-stream --json", "chaos ping-stream --seeds 0...2",
     "chaos ping-stream --seeds 0 --digests", "check \(Program.lessons)",
-    "prove \(Program.lessons)/01-messages/01-hello-nodes.lesson.md", "progress", "progress export", "stats",
+    "prove \(Program.lessons)/01-messages/01-hello-nodes.lesson.md --seeds 0", "progress", "progress export",
+    "stats",
     "learn hello-nodes --plain", "review --plain", "new lesson mine", "help", "help keys", "--help",
     "--version",
     "help run",
   ]
 
-  @Test(arguments: verbs) func `a full disk ends every verb with one sentence`(_ verb: String) throws {
+  @Test(.long, arguments: verbs) func `a full disk ends every verb with one sentence`(_ verb: String) throws {
     for end in [">/dev/full", ">&-"] {
       let result = try Self.shell("netsplit \(verb) \(end)", in: try ProgressVerbTests.program())
       #expect(result.code == 66, "\(verb) \(end): \(result.errors)")
@@ -36,9 +38,8 @@ import Testing
   }
 
   /// A parent may have ignored the signal for closed pipes, as some that start services do.
-  @Test(arguments: ["", "trap '' PIPE; "]) func `a reader that has seen enough ends a verb quietly`(
-    _ before: String
-  ) throws {
+  @Test(.long, arguments: ["", "trap '' PIPE; "])
+  func `a reader that has seen enough ends a verb quietly`(_ before: String) throws {
     let program = try ProgressVerbTests.program()
     for verb in ["keys", "chaos ping-stream --seeds 0...99", "learn hello-nodes --plain", "help keys"] {
       let line = "\(before)(sleep 0.2; netsplit \(verb); echo $? >status) | true"
@@ -82,7 +83,7 @@ import Testing
 
   // MARK: The place of the learner
 
-  @Test func `nobody hears that a place is kept that is not`() throws {
+  @Test(.long) func `nobody hears that a place is kept that is not`() throws {
     let program = try Program()
     let blocked = try program.write("file", "in the way")
     let lesson = "printf 'next\\nquit\\n' | netsplit learn hello-nodes --plain"

@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -21,7 +22,7 @@ import Testing
       input: lines.map { $0 + "\n" }.joined())
   }
 
-  @Test(arguments: [["hello-nodes"], ["hello-nodes", "--plain"]])
+  @Test(.long, arguments: [["hello-nodes"], ["hello-nodes", "--plain"]])
   func `a lesson is taken through a pipe, twice with the same words`(_ arguments: [String]) throws {
     let home = try Home(), other = try Home()
     let run = try Self.learn(home, arguments, Self.lines)
@@ -100,7 +101,7 @@ import Testing
     #expect(run.output.contains("n1 -> n2, link"), "\(run.output)")
   }
 
-  @Test func `a script that is stopped by a signal ends by it, and what it did is kept`() throws {
+  @Test(.long) func `a script that is stopped by a signal ends by it, and what it did is kept`() throws {
     let home = try Home()
     let script = "(printf '\\n2\\n3\\n\\nplay\\n'; sleep 4) | \(Home.program) learn hello-nodes --plain & "
     let shell = try Pty(

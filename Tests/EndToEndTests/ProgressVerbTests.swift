@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import TestSupport
 import Testing
 
@@ -141,7 +142,7 @@ import Testing
     for name in names { #expect(text.contains("done \(name)\nat \(name) see\n"), "\(text)") }
   }
 
-  @Test func aProgramThatIsKilledLeavesAWholeFileAndHoldsNobodyUp() throws {
+  @Test(.long) func aProgramThatIsKilledLeavesAWholeFileAndHoldsNobodyUp() throws {
     let program = try Self.program()
     let path = BuiltProgram.path("netsplit"), folder = program.folder
     let environment = ["HOME": folder, "XDG_STATE_HOME": "\(folder)/state"]
@@ -163,7 +164,7 @@ import Testing
     #expect(Self.text(program)?.contains("done lesson-40\n") == true)
   }
 
-  @Test func twoLessonsTakenAtOnceAreBothKept() async throws {
+  @Test(.long) func twoLessonsTakenAtOnceAreBothKept() async throws {
     let program = try Self.program(nil)
     let path = BuiltProgram.path("netsplit"), folder = program.folder
     let environment = [

@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -74,7 +75,7 @@ import Testing
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test(arguments: ["E", "\u{1B}[15~", "\u{1B}[3~", "é"])
+  @Test(.long, arguments: ["E", "\u{1B}[15~", "\u{1B}[3~", "é"])
   func `a key that means nothing says so`(_ key: String) throws {
     let pty = try Home().visit(["play", "ping-stream"])
     try pty.wait(forText: "Space plays.")
@@ -122,9 +123,8 @@ import Testing
   static let plainTerminals: [[String: String]] = [
     ["LC_ALL": "C"], ["TERM": "linux"], ["TERM": "vt100"], ["GLYPHS": "ascii"],
   ]
-  @Test(arguments: plainTerminals) func `a plain terminal is sent ASCII only`(_ setting: [String: String])
-    throws
-  {
+  @Test(.long, arguments: plainTerminals)
+  func `a plain terminal is sent ASCII only`(_ setting: [String: String]) throws {
     let glyphs = setting["GLYPHS"].map { ["--glyphs", $0] } ?? []
     let pty = try Home(setting).visit(["play", "heartbeat-failover"] + glyphs)
     try pty.type(">", until: "At 00:01.000.")
@@ -149,7 +149,7 @@ import Testing
     #expect(usual.contains("╭") && hasBraille(usual), "\(usual)")
   }
 
-  @Test(arguments: [["NO_COLOR": "1"], ["TERM": "vt100"]])
+  @Test(.long, arguments: [["NO_COLOR": "1"], ["TERM": "vt100"]])
   func `no colour is sent where none is wanted`(_ setting: [String: String]) throws {
     let pty = try Home(setting).visit(["play", "heartbeat-failover"])
     try pty.type(">", until: "At 00:01.000.")
@@ -170,7 +170,9 @@ import Testing
     #expect(!pty.received.contains(27))
   }
 
-  @Test(arguments: [("no-such-terminal", "xterm-256color"), ("", "xterm-256color"), ("screen.odd", "screen")])
+  @Test(
+    .long,
+    arguments: [("no-such-terminal", "xterm-256color"), ("", "xterm-256color"), ("screen.odd", "screen")])
   func `an unknown terminal is told of a type that works`(_ name: String, _ like: String) throws {
     let pty = try Home(["TERM": name]).visit(size: Size(200, 24))
     #expect(try pty.exitStatus() == .exited(69))

@@ -1,10 +1,11 @@
 import Foundation
+import Sampling
 import TestSupport
 import Testing
 
 /// One trial of each kind that `Tests/storm` plays by the thousand.
 @Suite struct StormTests {
-  @Test(arguments: ["kills", "keys", "files", "plans", "pairs"])
+  @Test(.long, arguments: ["kills", "keys", "files", "plans", "pairs"])
   func `the program keeps its promises in a storm`(_ part: String) throws {
     let script = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .appending(path: "storm").path

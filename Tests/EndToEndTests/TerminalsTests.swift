@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import Sampling
 import TUI
 import TestSupport
 import Testing
@@ -30,7 +31,7 @@ import Testing
   ]
   static let traits = VirtualTerminal.Traits(background: "rgb:0000/0000/0000", synchronizes: true)
 
-  @Test(arguments: kinds) func `it draws, keys work and a new size is drawn`(_ kind: Kind) throws {
+  @Test(.long, arguments: kinds) func `it draws, keys work and a new size is drawn`(_ kind: Kind) throws {
     let pty = try kind.home().visit(["play", "ping-stream"], traits: Self.traits)
     try pty.wait(forText: "Space plays.")
     #expect(pty.screen.reportsMouse == kind.hasMouse)
@@ -67,7 +68,7 @@ import Testing
     var testDescription: String { "\(self)" }
   }
 
-  @Test(arguments: kinds, End.allCases)
+  @Test(.long, arguments: kinds, End.allCases)
   func `every end leaves the terminal as it was`(_ kind: Kind, _ end: End) throws {
     let (shell, modes) = try kind.home().visitFromShell(
       "play ping-stream", then: end == .stop ? "; echo stopped; read go; fg" : "", traits: Self.traits)
@@ -134,7 +135,7 @@ import Testing
     Palette(flag: "dark", configuration: "light", answer: "rgb:ffff/ffff/ffff", isLight: false),
     Palette(flag: "light", configuration: "dark", answer: "rgb:0000/0000/0000", isLight: true),
   ]
-  @Test(arguments: themes)
+  @Test(.long, arguments: themes)
   func `the theme follows flag, configuration, the terminal's answer and COLORFGBG, in this order`(
     _ theme: Palette
   ) throws {
@@ -168,7 +169,7 @@ import Testing
     }
   }
 
-  @Test func `a flood of mouse and sizes costs few frames and leaves nothing behind`() throws {
+  @Test(.long) func `a flood of mouse and sizes costs few frames and leaves nothing behind`() throws {
     let home = try Home()
     let (shell, modes) = try home.visitFromShell("play heartbeat-failover", traits: Self.traits)
     try shell.wait(forText: "Space plays.")
@@ -193,19 +194,23 @@ import Testing
     shell.send("\u{1B}\u{1B}")
     try shell.wait(for: "the picture") { $0.row(29).contains("quit") }
     // The last escape counts as a key only when nothing has followed it for a while.
+    try shell.settleSent()
     try shell.settle(seconds: 0.5)
+    // A silent program may only be waiting for the processor. Once it shows these keys, it has taken all.
+    try shell.type(":the last keys", until: "the last keys")
     #expect(shell.screen.wholeFrames - frames < events / 4, "\(shell.screen.wholeFrames) for \(events)")
-    let cells = shell.screen.cells, clearings = shell.screen.clearings
+    let cells = shell.screen.cells, clearings = shell.screen.clearings, before = shell.shown
     shell.send("\u{C}")
-    try shell.wait(for: "a repaint") { $0.clearings > clearings }
+    try shell.wait(for: "a repaint") { $0.clearings > clearings && $0.text.contains("the last keys") }
     try shell.settle()
     let drawn = shell.screen.cells
-    #expect(zip(cells, drawn).allSatisfy { $0.scalar == $1.scalar || $1.scalar == " " }, "\(shell.shown)")
+    let isSame = zip(cells, drawn).allSatisfy { $0.scalar == $1.scalar || $1.scalar == " " }
+    #expect(isSame, "before:\n\(before)\nafter:\n\(shell.shown)")
     try shell.type("\u{3}", until: "ended 0")
     #expect(shell.screen.leftovers == [] && !shell.screen.isAlternate && shell.modes == modes)
   }
 
-  @Test func `a terminal that does not read stops neither the run nor the keys`() throws {
+  @Test(.long) func `a terminal that does not read stops neither the run nor the keys`() throws {
     let home = try Home()
     let pty = try home.visit(["play", "heartbeat-failover"], size: Size(200, 60))
     try pty.type(":speed 1\r", until: "Speed x1:")

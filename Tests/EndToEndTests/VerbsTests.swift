@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import TestSupport
 import Testing
 
@@ -119,18 +120,18 @@ import Testing
     #expect(try program.run("check").code == 64)
   }
 
-  @Test func proveSaysWhatHoldsAndWhatDoesNot() throws {
+  @Test(.long) func proveSaysWhatHoldsAndWhatDoesNot() throws {
     let program = try Program()
     let good = "\(Program.lessons)/01-messages/02-misbehaving-network.lesson.md"
-    let fine = try program.run("prove", good)
+    let fine = try program.run("prove", good, "--seeds", "0...4")
     #expect(fine.code == 0 && fine.errors == "" && !fine.output.contains("FAILED"))
     #expect(fine.outputLines.last?.hasSuffix("claims hold") == true)
     let text = try Program.lesson("01-messages/02-misbehaving-network")
     let bad = try program.write("bad.lesson.md", text.replacing("at 360ms duplicate", with: "at 361ms drop"))
-    let result = try program.run("prove", bad)
+    let result = try program.run("prove", bad, "--seeds", "0...4")
     #expect(result.code == 1 && result.output.contains("FAILED"))
     #expect(result.errorLines.allSatisfy { $0.hasPrefix("\(bad):") } && !result.errorLines.isEmpty)
-    let json = try program.run("prove", "--json", good, bad)
+    let json = try program.run("prove", "--json", good, bad, "--seeds", "0...4")
     #expect(json.code == 1)
     let reports = try #require(
       try JSONSerialization.jsonObject(with: Data(json.output.utf8)) as? [[String: Any]])
@@ -139,25 +140,17 @@ import Testing
     #expect(try program.run("prove", "\(program.folder)/none").code == 66)
   }
 
-  @Test func everyLessonOfTheCourseProves() throws {
-    let program = try Program()
-    let enumerator = try #require(FileManager.default.enumerator(atPath: Program.lessons))
-    let files = enumerator.compactMap { $0 as? String }.filter { $0.hasSuffix(".lesson.md") }.sorted()
-    #expect(files.count >= 3)
-    // Tests/run plays all the random faults, with the program as it is shipped.
-    let result = try program.run(["prove", "--seeds", "0...4"] + files.map { "\(Program.lessons)/\($0)" })
-    #expect(result.code == 0, "\(result.errors)")
-  }
-
-  @Test(arguments: [
-    ["run", "x\u{1B}[2J"], ["run", "ping-stream", "--set", "a\u{1B}=3"],
-    ["run", "ping-stream", "--until", "4"], ["run", "ping-stream", "--until", "-4s"],
-    ["run", "ping-stream", "--set", "interval=-4s"],
-    ["run", "ping-stream", "--set", "count=51"], ["run", "ping-stream", "--set", "interval=11s"],
-    ["run", "ping-stream", "--set", "rule"], ["run", "ping-stream", "--seed", "x\u{9B}2J"],
-    ["\u{1B}[2J", "\u{7}"],
-    ["run"], ["run", "ping-stream", "--set", "count=\u{1B}]0;x\u{7}"], ["--\u{1B}[2J"],
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ["run", "x\u{1B}[2J"], ["run", "ping-stream", "--set", "a\u{1B}=3"],
+      ["run", "ping-stream", "--until", "4"], ["run", "ping-stream", "--until", "-4s"],
+      ["run", "ping-stream", "--set", "interval=-4s"],
+      ["run", "ping-stream", "--set", "count=51"], ["run", "ping-stream", "--set", "interval=11s"],
+      ["run", "ping-stream", "--set", "rule"], ["run", "ping-stream", "--seed", "x\u{9B}2J"],
+      ["\u{1B}[2J", "\u{7}"],
+      ["run"], ["run", "ping-stream", "--set", "count=\u{1B}]0;x\u{7}"], ["--\u{1B}[2J"],
+    ])
   func wrongArgumentsEndWith64AndNothingATerminalObeys(_ arguments: [String]) throws {
     let result = try Program().run(arguments)
     #expect(result.code == 64, "\(result.errors)")

@@ -1,4 +1,5 @@
 import Testing
+import Sampling
 import Wording
 
 @testable import Engine
@@ -73,7 +74,7 @@ private struct Stamped {
     }
   }
 
-  @Test(arguments: 0..<12)
+  @Test(.long, arguments: 0..<12)
   func oneEventIsACauseOfAnotherExactlyWhenItsVectorIsSmaller(seed: Int) throws {
     let events = try events(seed: UInt64(seed))
     #expect(events.count > 100)

@@ -1,4 +1,5 @@
 import Testing
+import Sampling
 import Wording
 
 @testable import Engine
@@ -157,7 +158,7 @@ import Wording
     }
   }
 
-  @Test func fiveThousandDamagedLinesAreReadOrRefusedWithAPlaceAndAMessage() {
+  @Test(.long) func fiveThousandDamagedLinesAreReadOrRefusedWithAPlaceAndAMessage() {
     var generator = CommandGenerator(seed: 2)
     let noise = Array("09.%/|\"\\#><-+ \t_azmsud\u{1B}ü\u{202E}ppm")
     for _ in 0..<5_000 {

@@ -1,4 +1,5 @@
 import Testing
+import Sampling
 
 @testable import Engine
 
@@ -12,21 +13,21 @@ import Testing
   private func mean(_ values: [Double]) -> Double { values.reduce(0, +) / Double(values.count) }
   private func median(_ values: [Double]) -> Double { values.sorted()[values.count / 2] }
 
-  @Test func anExponentialDelayHasItsMeanAndANaturalLogarithmOfTwoOfItAsMedian() throws {
+  @Test(.long) func anExponentialDelayHasItsMeanAndANaturalLogarithmOfTwoOfItAsMedian() throws {
     let delays = try delays("exponential 10ms")
     #expect(delays.count == 3_000)
     #expect(abs(mean(delays) - 10) < 0.8 && abs(median(delays) - 6.93) < 0.8)
     #expect((delays.min() ?? 1) < 0.05 && (delays.max() ?? 0) > 50)
   }
 
-  @Test func aLogNormalDelayHasItsMedianAndAMeanAboveIt() throws {
+  @Test(.long) func aLogNormalDelayHasItsMedianAndAMeanAboveIt() throws {
     let delays = try delays("lognormal 10ms sigma 0.5")
     // The mean is the median times e to the power of half the variance.
     #expect(abs(median(delays) - 10) < 0.4 && abs(mean(delays) - 11.33) < 0.5)
     #expect(try self.delays("lognormal 10ms sigma 0").allSatisfy { $0 == 10 })
   }
 
-  @Test func aParetoDelayIsNeverBelowItsMinimumAndHasAHeavyTail() throws {
+  @Test(.long) func aParetoDelayIsNeverBelowItsMinimumAndHasAHeavyTail() throws {
     let delays = try delays("pareto 1ms alpha 2.5")
     #expect((delays.min() ?? 0) >= 1 && (delays.min() ?? 9) < 1.01)
     // alpha / (alpha - 1) times the minimum, and 2 to the power of 1 / alpha times it.

@@ -1,10 +1,11 @@
 import Testing
+import Sampling
 import Wording
 
 @testable import Engine
 
 @Suite struct EventOrderTests {
-  @Test(arguments: 0..<20) func theQueueGivesEventsInTheOrderOfTimeThenOfScheduling(seed: Int) {
+  @Test(.long, arguments: 0..<20) func theQueueGivesEventsInTheOrderOfTimeThenOfScheduling(seed: Int) {
     var random = Random(seed: UInt64(seed), stream: "queue")
     var queue = EventQueue(), model: [Scheduled] = []
     var order: UInt64 = 0

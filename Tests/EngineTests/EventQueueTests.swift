@@ -1,4 +1,5 @@
 import Testing
+import Sampling
 
 @testable import Engine
 
@@ -6,7 +7,7 @@ import Testing
   /// Delays that stay in the same day, cross into others, lie at the calendar's edge, and far beyond it.
   private static let delays: [Int64] = [0, 1, 63, 64, 5_000, 200_000, 262_143, 262_144, 300_000, 9_000_000]
 
-  @Test(arguments: 0..<20) func eventsComeInTheOrderOfTimeAndThenOfScheduling(_ seed: UInt64) {
+  @Test(.long, arguments: 0..<20) func eventsComeInTheOrderOfTimeAndThenOfScheduling(_ seed: UInt64) {
     var random = Random(seed: seed, stream: "queue")
     var queue = EventQueue()
     var expected: [(time: Int64, order: UInt64)] = []

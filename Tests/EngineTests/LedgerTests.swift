@@ -1,4 +1,5 @@
 import Sessions
+import Sampling
 import Testing
 import Wording
 
@@ -147,7 +148,7 @@ extension Simulation: Ledgered where S: Holder {
     Case("heartbeat-failover", ("persist", .bool(false)), kinds: [.crash, .wipe, .torn]),
   ]
 
-  @Test(arguments: cases)
+  @Test(.long, arguments: cases)
   func whatIsKnownOfTheOperationsFromEventToEventIsWhatTheDefinitionsSay(_ what: Case) throws {
     let entry = try Catalog.netsplit.entry(named: what.system)
     let end = Instant(microseconds: 20_000_000)
@@ -188,7 +189,7 @@ extension Simulation: Ledgered where S: Holder {
   }
 
   /// Few values, so that many writes say the same, and few instants, so that much happens at once.
-  @Test func writesThatAreRefusedOrPendingAndThoseAtOneInstantCountAsTheDefinitionsSay() throws {
+  @Test(.long) func writesThatAreRefusedOrPendingAndThoseAtOneInstantCountAsTheDefinitionsSay() throws {
     var lost = 0, stale = 0, changed = 0
     for seed in UInt64(0)..<60 {
       var random = Random(seed: seed, stream: "ledger")

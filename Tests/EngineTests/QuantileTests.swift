@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import Testing
 
 @testable import Engine
@@ -214,7 +215,7 @@ import Testing
       percentiles: [-1.2815516, 0, 1.2815516, 2.3263479, 3.0902323]),
   ]
 
-  @Test(arguments: laws, [UInt64(1), 2, 3])
+  @Test(.long, arguments: laws, [UInt64(1), 2, 3])
   func drawsHaveTheMeanAndThePercentilesOfTheirLaw(_ law: Law, _ seed: UInt64) {
     let count = 200_000
     var random = Random(seed: seed, stream: "sampling")

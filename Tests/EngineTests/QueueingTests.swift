@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Testing
 import Wording
 
@@ -112,7 +113,8 @@ import Wording
   }
   private struct Missing: Error {}
 
-  @Test(arguments: laws) func everyJobLeavesWhenTheRecursionSaysAndAllTogetherKeepTheLaw(_ law: Law) throws {
+  @Test(.long, arguments: laws)
+  func everyJobLeavesWhenTheRecursionSaysAndAllTogetherKeepTheLaw(_ law: Law) throws {
     var tally = Tally(law)
     for seed in UInt64(1)...3 {
       let run = try Self.run(law.station, seed: seed)
@@ -135,7 +137,7 @@ import Wording
     tally.expectTheLaw(within: 4)
   }
 
-  @Test(arguments: laws) func theRecursionKeepsTheLawCloselyOverManyMoreJobs(_ law: Law) {
+  @Test(.long, arguments: laws) func theRecursionKeepsTheLawCloselyOverManyMoreJobs(_ law: Law) {
     var gaps = Random(seed: 4, stream: "gaps"), works = Random(seed: 4, stream: "works")
     let gap = Distribution.exponential(mean: Double(law.station.gap.inMicroseconds))
     let work = Distribution.exponential(mean: 1_000_000)

@@ -1,6 +1,7 @@
 import Systems
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Testing
 
@@ -53,7 +54,7 @@ import Testing
     #expect(run.marks(in: session).map(\.holds) == [true, false, false, false, false])
   }
 
-  @Test func aSolutionMayBeSeveralRunsWhereEachIsBookmarked() throws {
+  @Test(.long) func aSolutionMayBeSeveralRunsWhereEachIsBookmarked() throws {
     let text = try lessonText(path)
     let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
     #expect(

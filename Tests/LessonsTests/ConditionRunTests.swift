@@ -1,6 +1,7 @@
 import Conditions
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -97,13 +98,16 @@ struct ToyRuns: Runs {
     }
   }
 
-  @Test(arguments: [
-    "ever(not n1.up)", "always(n1.up)", "never(not n1.up and not n2.up)", "held(n1.up, 1s)",
-    "ever(held(n1.up, 2s))",
-    "ever(n3.term == 4 and not n2.up)", "before(not n1.up, not n2.up)", "first(not n1.up) < first(not n2.up)",
-    "always(held(n2.up, 500ms) or not ever(not n1.up))", "held(ever(not n2.up) and n1.up, 700ms)",
-    "not ever(not n1.up) or held(no(nodes where not up), 1s)", "first(n3.term == 4) >= 3s",
-  ])
+  @Test(
+    .long,
+    arguments: [
+      "ever(not n1.up)", "always(n1.up)", "never(not n1.up and not n2.up)", "held(n1.up, 1s)",
+      "ever(held(n1.up, 2s))",
+      "ever(n3.term == 4 and not n2.up)", "before(not n1.up, not n2.up)",
+      "first(not n1.up) < first(not n2.up)",
+      "always(held(n2.up, 500ms) or not ever(not n1.up))", "held(ever(not n2.up) and n1.up, 700ms)",
+      "not ever(not n1.up) or held(no(nodes where not up), 1s)", "first(n3.term == 4) >= 3s",
+    ])
   func followingEventByEventEqualsLookingAtAllOfThePast(_ text: String) throws {
     let condition = try checked(text)
     let expression = try ConditionText.parse(text, at: SourceLocation(1, 1))

@@ -1,6 +1,7 @@
 import Conditions
 import Engine
 import Lessons
+import Sampling
 import Testing
 import Wording
 
@@ -39,7 +40,7 @@ import Wording
     #expect(try ConditionText.parse(printed, at: SourceLocation(1, 1)) == expression)
   }
 
-  @Test func randomExpressionsPrintAndParseBack() throws {
+  @Test(.long) func randomExpressionsPrintAndParseBack() throws {
     var random = Random(seed: 11, stream: "expressions")
     for _ in 0..<2_000 {
       let expression = Self.expression(depth: 4, &random)

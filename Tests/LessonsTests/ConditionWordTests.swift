@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -133,7 +134,7 @@ private struct Everything: Observer {
     #expect(seen.log.rows.count > 100 && world.rows(of: "events") == seen.log.rows)
   }
 
-  @Test func aQueryOverEventsThatLooksAtEachOnceSaysWhatLookingAtAllSays() throws {
+  @Test(.long) func aQueryOverEventsThatLooksAtEachOnceSaysWhatLookingAtAllSays() throws {
     let filters = [
       "concurrent(a, b) and a.lamport + 5 <= b.lamport", "happened_before(a, b) and a.lamport >= b.lamport",
       "happened_before(a, b) and a.kind == send and b.kind == receive and a.message == b.message",

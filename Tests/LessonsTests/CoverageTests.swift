@@ -1,4 +1,5 @@
 import Systems
+import Sampling
 import Testing
 
 @testable import Lessons
@@ -72,15 +73,11 @@ import Testing
     try? LessonText.parse(lessonText($0), systems: .netsplit).lesson
   }
 
-  @Test func `every subject of the introduction has lessons that prove`() throws {
-    var proved: Set<String> = []
+  /// `Tests/run` proves every lesson of the course.
+  @Test(.long) func `every subject of the introduction has lessons in the course`() {
+    let course = Self.course.map(\.header.id)
     for (subject, ids) in Self.subjects {
-      for id in ids where proved.insert(id).inserted {
-        let lesson = try #require(Self.course.first { $0.header.id == id }, "\(subject) needs \(id)")
-        let findings = Proof.of(lesson, seeds: 0..<1)
-        #expect(
-          !findings.isEmpty && findings.allSatisfy(\.holds), "netsplit prove lessons/*/*\(id).lesson.md")
-      }
+      #expect(Set(ids).subtracting(course) == [], "\(subject)")
     }
   }
   @Test func `every lesson that the program names is in the course`() {

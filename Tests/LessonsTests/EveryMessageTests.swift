@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -102,7 +103,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     return out.joined(separator: "\n") + "\n"
   }
 
-  @Test func everyWrongTextHasTheMessageOfTheGoldenFile() throws {
+  @Test(.long) func everyWrongTextHasTheMessageOfTheGoldenFile() throws {
     let file = root.appending(path: "Tests/Golden/lesson-errors.txt")
     let found = try Self.messages()
     if ProcessInfo.processInfo.environment["UPDATE_GOLDEN"] == "1" {
@@ -124,7 +125,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     "a fence begins with its verb", "an option is written - [x] right",
   ]
 
-  @Test func everyMessageOfTheReaderIsExpectedSomewhere() throws {
+  @Test(.long) func everyMessageOfTheReaderIsExpectedSomewhere() throws {
     let golden = try String(
       contentsOf: root.appending(path: "Tests/Golden/lesson-errors.txt"), encoding: .utf8)
     let tests = try Self.literals(below: "Tests/LessonsTests").joined(separator: "\n")

@@ -1,5 +1,6 @@
 import Systems
 import Lessons
+import Sampling
 import Testing
 
 /// A goal that only the order of deliveries reaches.
@@ -38,7 +39,7 @@ import Testing
     """
   }
 
-  @Test func `deliveries by hand reach a goal, and another order does not`() throws {
+  @Test(.long) func `deliveries by hand reach a goal, and another order does not`() throws {
     let right = [3, 1, 2].map { "at 1s deliver n1>n2 number \($0)" }.joined(separator: "\n")
     let (parsed, problems) = LessonText.parse(Self.text(right), systems: .netsplit)
     let findings = Proof.of(try #require(parsed, "\(problems)"))

@@ -1,6 +1,7 @@
 import Conditions
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -17,13 +18,13 @@ import Wording
     return try #require(lesson, "\(problems)")
   }
 
-  @Test func theMajorityRuleLosesNoAcknowledgedWriteToRandomFaults() throws {
+  @Test(.long) func theMajorityRuleLosesNoAcknowledgedWriteToRandomFaults() throws {
     let findings = Proof.of(try lesson(), seeds: 0..<10).filter { $0.subject == "goal g1" }
     let sentence = "is not reached under set rule majority by 10 of 10 random fault scripts"
     #expect(findings.contains { $0.holds && $0.sentence == sentence }, "\(findings.map(\.text))")
   }
 
-  @Test func aGoalThatIsPossibleIsReachedByAScriptThatSaysHow() throws {
+  @Test(.long) func aGoalThatIsPossibleIsReachedByAScriptThatSaysHow() throws {
     let lesson = try lesson(under: "impossible under: set promote_after 700ms")
     let failed = Proof.of(lesson, seeds: 36..<46).filter { !$0.holds }
     let found = try #require(failed.first?.counterexample)

@@ -1,6 +1,7 @@
 import Systems
 import Engine
 import Lessons
+import Sampling
 import Sessions
 import Testing
 
@@ -44,7 +45,7 @@ import Testing
     at 1s label n2 1 n1 2 concurrent
     """
 
-  @Test func `a solution that labels proves a goal about labels`() throws {
+  @Test(.long) func `a solution that labels proves a goal about labels`() throws {
     let (parsed, problems) = LessonText.parse(Self.text(Self.right), systems: .netsplit)
     let lesson = try #require(parsed, "\(problems)")
     let findings = Proof.of(lesson)
@@ -52,11 +53,13 @@ import Testing
     #expect(lesson.solution(of: "g1")?.claims.count == 3)
   }
 
-  @Test(arguments: [
-    ("n1 2 n1 3 before", "n1 2 n1 3 after", "says label n1 2 n1 3 after, but it is before"),
-    ("n2 2 n1 2 after", "n2 90 n1 2 after", "but something that it names has not happened yet"),
-    ("n2 1 n1 2 concurrent", "n1 3 n1 2 after", "three right labels"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("n1 2 n1 3 before", "n1 2 n1 3 after", "says label n1 2 n1 3 after, but it is before"),
+      ("n2 2 n1 2 after", "n2 90 n1 2 after", "but something that it names has not happened yet"),
+      ("n2 1 n1 2 concurrent", "n1 3 n1 2 after", "three right labels"),
+    ])
   func `a wrong label, one too early and one pair twice do not prove it`(
     _ old: String, _ new: String, _ failure: String
   ) throws {

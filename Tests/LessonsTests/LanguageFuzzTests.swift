@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -112,7 +113,7 @@ import Testing
     return (lesson, scope, CommandText(roster: lesson.scenario.roster, schema: schema))
   }
 
-  @Test func everyConditionIsTakenOrRefusedAtAPlaceAndPrintsBack() throws {
+  @Test(.long) func everyConditionIsTakenOrRefusedAtAPlaceAndPrintsBack() throws {
     let (_, scope, _) = try Self.course()
     var random = Random(seed: 6, stream: "conditions")
     var counts = (parsed: 0, checked: 0)
@@ -136,7 +137,7 @@ import Testing
     #expect(counts.parsed > 25_000 && counts.checked > 2_500, "\(counts)")
   }
 
-  @Test func everyLineOfAScriptIsTakenOrRefusedAtAPlaceAndPrintsBack() throws {
+  @Test(.long) func everyLineOfAScriptIsTakenOrRefusedAtAPlaceAndPrintsBack() throws {
     let (_, _, commands) = try Self.course()
     var random = Random(seed: 6, stream: "scripts")
     var taken = 0
@@ -161,7 +162,7 @@ import Testing
     #expect(taken > 8_000, "\(taken)")
   }
 
-  @Test func everyRecordingIsTakenOrRefusedAtAPlace() throws {
+  @Test(.long) func everyRecordingIsTakenOrRefusedAtAPlace() throws {
     let (lesson, _, _) = try Self.course()
     var random = Random(seed: 6, stream: "recordings")
     let run = Run(
@@ -200,7 +201,7 @@ import Testing
     #expect(taken > 100, "\(taken)")
   }
 
-  @Test func everyLessonOfTheGrammarIsTakenOrRefusedAtAPlace() throws {
+  @Test(.long) func everyLessonOfTheGrammarIsTakenOrRefusedAtAPlace() throws {
     var random = Random(seed: 6, stream: "lessons")
     let head = "---\nid: x\ntitle: X\nchapter: 1\nminutes: 5\n---\n\n## a · A\nSome words.\n"
     let scenario = "```scenario\nsystem heartbeat-failover\nnodes n1 n2 n3\nclient west near n1\n```\n"

@@ -2,6 +2,7 @@ import Conditions
 import Engine
 import Foundation
 import Lessons
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -30,7 +31,7 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
 }
 
 @Suite struct LessonFilesTests {
-  @Test(arguments: allLessonPaths)
+  @Test(.long, arguments: allLessonPaths)
   func everyLessonIsSound(_ path: String) throws {
     let (lesson, problems) = LessonText.parse(try lessonText(path), systems: .netsplit)
     #expect(problems.map(\.description) == [])
@@ -51,7 +52,7 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
   }
 
   /// Goals are open at first and reached by their solutions, answer keys are right, watches fire.
-  @Test(arguments: lessonPaths)
+  @Test(.long, arguments: lessonPaths)
   func everyLessonProves(_ path: String) throws {
     let lesson = try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
     let findings = Proof.of(lesson, seeds: 0..<10)

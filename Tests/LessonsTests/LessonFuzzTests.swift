@@ -1,6 +1,7 @@
 import Systems
 import Engine
 import Lessons
+import Sampling
 import Testing
 
 @Suite struct LessonFuzzTests {
@@ -29,7 +30,7 @@ import Testing
     return String(out)
   }
 
-  @Test(arguments: lessonPaths)
+  @Test(.long, arguments: lessonPaths)
   func noMutantOfALessonEndsTheProgram(_ path: String) throws {
     let text = Array(try lessonText(path))
     var random = Random(seed: 2_026, stream: path)

@@ -1,4 +1,5 @@
 import Foundation
+import Sampling
 import Systems
 import Lessons
 import Testing
@@ -141,7 +142,7 @@ final class TemporaryFolder {
     }
   }
 
-  @Test func whereNoFolderHasLessonsThoseOfTheProgramAreThere() throws {
+  @Test(.long) func whereNoFolderHasLessonsThoseOfTheProgramAreThere() throws {
     let folder = try TemporaryFolder()
     var places = places(folder, ["XDG_DATA_HOME": "\(folder.path)/data"])
     places.hasBuiltIn = true

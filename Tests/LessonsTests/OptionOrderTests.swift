@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -11,7 +12,7 @@ import Testing
     try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
   }
 
-  @Test func `over the course each place is right about equally often`() throws {
+  @Test(.long) func `over the course each place is right about equally often`() throws {
     var uses: [Int: [Int]] = [:]
     for path in allLessonPaths {
       for question in LessonRun(try Self.lesson(path)).lesson.questions {
@@ -41,7 +42,7 @@ import Testing
     }
   }
 
-  @Test(arguments: allLessonPaths)
+  @Test(.long, arguments: allLessonPaths)
   func `the right option does not stand out by its length`(_ path: String) throws {
     #expect(try Self.lesson(path).questionAdvice.map(\.description) == [])
   }
@@ -59,7 +60,8 @@ import Testing
 }
 
 @Suite struct GlossaryTests {
-  @Test func `every word has a lesson of the course, and its meaning fits a row of a small screen`() throws {
+  @Test(.long)
+  func `every word has a lesson of the course, and its meaning fits a row of a small screen`() throws {
     let headers = try allLessonPaths.map { path in
       try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson).header
     }

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -87,7 +88,7 @@ import Wording
     #expect(learner.shown == "mine at 0" && learner.session.run.commands.isEmpty)
   }
 
-  @Test(arguments: ["04-copies/17a-be-the-judge", "06-growing/27-load-balancer"])
+  @Test(.long, arguments: ["04-copies/17a-be-the-judge", "06-growing/27-load-balancer"])
   func `who opens a lesson in the middle sees the run that its page speaks of`(_ path: String) throws {
     var walking = try Learner(path)
     for step in walking.run.lesson.steps.map(\.id) {

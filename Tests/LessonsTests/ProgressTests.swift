@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Testing
 
 @Suite struct ProgressTests {
@@ -104,9 +105,8 @@ import Testing
     #expect(progress == read, "seed \(seed)")
   }
 
-  @Test(arguments: 1...50 as ClosedRange<UInt64>) func twoMachinesHaveTheSameAnswersAfterMerging(
-    _ seed: UInt64
-  ) {
+  @Test(.long, arguments: 1...50 as ClosedRange<UInt64>)
+  func twoMachinesHaveTheSameAnswersAfterMerging(_ seed: UInt64) {
     let common = Self.drawn(seed, changes: 40)
     var here = common, there = common
     here.merge(Self.drawn(seed + 1000, changes: 30))
@@ -232,7 +232,8 @@ import Testing
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  @Test(arguments: 1...10 as ClosedRange<UInt64>) func aDamagedTextIsReadOrRefusedByItsPlace(_ seed: UInt64) {
+  @Test(.long, arguments: 1...10 as ClosedRange<UInt64>)
+  func aDamagedTextIsReadOrRefusedByItsPlace(_ seed: UInt64) {
     var random = Random(seed: seed, stream: "damage")
     let text = Self.drawn(seed, changes: 12).text
     var refused = 0

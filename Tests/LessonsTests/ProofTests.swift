@@ -1,6 +1,7 @@
 import Systems
 import Engine
 import Lessons
+import Sampling
 import Testing
 
 /// Lessons that were sound until somebody changed one thing: the proof names that thing and nothing else.
@@ -148,7 +149,7 @@ import Testing
       failures: [("stretch tcp: is reached already at the start", "")]),
   ]
 
-  @Test(arguments: mutants)
+  @Test(.long, arguments: mutants)
   func aPlantedFaultIsFoundAndNothingElse(_ mutant: Mutant) throws {
     var text = try lessonText(mutant.path)
     for (old, new) in mutant.changes {
@@ -173,7 +174,7 @@ import Testing
     #expect(Proof.of(lesson, seeds: 0..<2).filter { !$0.holds }.map(\.line).contains(try #require(line) + 1))
   }
 
-  @Test func aProofWithTooManyEventsEndsAndSaysWhere() throws {
+  @Test(.long) func aProofWithTooManyEventsEndsAndSaysWhere() throws {
     let text = try lessonText(Self.split).replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch")
     let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
@@ -185,7 +186,7 @@ import Testing
   }
 
   /// The limits are the program's own: a lesson cannot keep it busy for hours.
-  @Test func aRunWithTooManyEventsEndsOnTheScreenAsWell() throws {
+  @Test(.long) func aRunWithTooManyEventsEndsOnTheScreenAsWell() throws {
     let text = try lessonText(Self.split).replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch"
     ).replacing("set heartbeat 200ms", with: "set heartbeat 10ms")
@@ -198,7 +199,7 @@ import Testing
     #expect(session.now < Instant(microseconds: 43_200_000_000))
   }
 
-  @Test func twoProofsOfOneLessonAreEqual() throws {
+  @Test(.long) func twoProofsOfOneLessonAreEqual() throws {
     let lesson = try #require(LessonText.parse(try lessonText(Self.split), systems: .netsplit).lesson)
     #expect(Proof.of(lesson, seeds: 0..<2) == Proof.of(lesson, seeds: 0..<2))
   }

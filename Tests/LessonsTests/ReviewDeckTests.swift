@@ -1,5 +1,6 @@
 import Engine
 import Lessons
+import Sampling
 import Testing
 
 @Suite struct ReviewDeckTests {
@@ -22,7 +23,7 @@ import Testing
     deck(answers, finished: finished).due(on: day).map(\.question)
   }
 
-  @Test func aQuestionReturnsAfterOneFiveAndTwentyOneDays() {
+  @Test(.long) func aQuestionReturnsAfterOneFiveAndTwentyOneDays() {
     var answers = [Self.answer("q")]
     var day = 100
     for days in [1, 5, 21] {

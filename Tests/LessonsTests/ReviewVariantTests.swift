@@ -1,6 +1,7 @@
 import Systems
 import Engine
 import Foundation
+import Sampling
 import Testing
 
 @testable import Lessons
@@ -132,7 +133,7 @@ import Testing
     #expect(Self.variant(question).original(of: 1) == 1)
   }
 
-  @Test func everyCheckQuestionOfTheCourseHasVariantsThatReadLikeIt() throws {
+  @Test(.long) func everyCheckQuestionOfTheCourseHasVariantsThatReadLikeIt() throws {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent().appending(path: "lessons").path
     let shelf = LessonShelf(

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -66,7 +67,7 @@ import Wording
     return session
   }
 
-  @Test(arguments: ["heartbeat-failover", "replicated-kv", "ping-stream"], [UInt64(1), 4])
+  @Test(.long, arguments: ["heartbeat-failover", "replicated-kv", "ping-stream"], [UInt64(1), 4])
   func theLastChangeIsTheOneThatLookingAtEveryEventFinds(_ system: String, _ seed: UInt64) throws {
     var session = try Self.session(system, seed: seed)
     var compared = 0

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Systems
 import Testing
 import Wording
@@ -52,11 +53,13 @@ import Wording
     return nil
   }
 
-  @Test(arguments: [
-    ("heartbeat-failover", "set rule alone", "set rule majority"),
-    ("replicated-kv", "set ack majority", "set ack at_once"),
-    ("heartbeat-failover", "set rule majority", "set rule majority"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("heartbeat-failover", "set rule alone", "set rule majority"),
+      ("replicated-kv", "set ack majority", "set ack at_once"),
+      ("heartbeat-failover", "set rule majority", "set rule majority"),
+    ])
   func `the first difference is that of looking at every instant`(
     _ system: String, _ one: String, _ other: String
   ) throws {
@@ -82,7 +85,7 @@ import Wording
     #expect(comparison.ownCommands.right.isEmpty)
   }
 
-  @Test func `one playhead moves through both, event by event and back`() throws {
+  @Test(.long) func `one playhead moves through both, event by event and back`() throws {
     let left = try run("heartbeat-failover", ["set rule alone"], seed: 2, name: "a", seconds: 3)
     let right = try run("heartbeat-failover", ["set rule majority"], seed: 2, name: "b", seconds: 2)
     var comparison = Comparison(left, right)

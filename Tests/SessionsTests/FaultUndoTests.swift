@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Systems
 import Testing
 import Wording
@@ -37,9 +38,8 @@ import Wording
     ([], "set checksum off"), ([], "op c read greeting"),
   ]
 
-  @Test(arguments: faults) func oneUndoTakesAFaultBackAndOneRedoDoesItAgain(
-    _ before: [String], _ line: String
-  ) throws {
+  @Test(.long, arguments: faults)
+  func oneUndoTakesAFaultBackAndOneRedoDoesItAgain(_ before: [String], _ line: String) throws {
     var session = try session(after: before)
     let past = portrait(session.world)
     let command = try session.text.parse(line)

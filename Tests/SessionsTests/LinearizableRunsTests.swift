@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -24,18 +25,19 @@ import Testing
     }
   }
 
-  @Test func aMajorityOfHeirsGivesAnOrderUnderEveryFaultThatItSurvives() throws {
+  @Test(.long) func aMajorityOfHeirsGivesAnOrderUnderEveryFaultThatItSurvives() throws {
     #expect(try brokenOrders(chaos("heartbeat-failover", [("rule", .text("majority"))]), seeds: 0..<20) == 0)
   }
-  @Test func anHeirOnItsOwnOpinionBreaksTheOrder() throws {
+  @Test(.long) func anHeirOnItsOwnOpinionBreaksTheOrder() throws {
     #expect(try brokenOrders(chaos("heartbeat-failover", [("rule", .text("alone"))]), seeds: 0..<20) > 0)
   }
-  @Test func copiesThatAnswerReadsThemselvesBreakTheOrder() throws {
+  @Test(.long) func copiesThatAnswerReadsThemselvesBreakTheOrder() throws {
     #expect(try brokenOrders(chaos("replicated-kv", []), seeds: 0..<30) > 0)
   }
 
   /// If a write were carried out twice, the second time could overwrite what others wrote in between.
-  @Test func `a write that is asked for again is carried out once, and the leader's reads are in order`()
+  @Test(.long)
+  func `a write that is asked for again is carried out once, and the leader's reads are in order`()
     throws
   {
     let chaos = try chaos("replicated-kv", [("reads", .text("leader"))])
@@ -47,7 +49,7 @@ import Testing
     #expect(try brokenOrders(chaos, seeds: 0..<20) == 0)
   }
 
-  @Test(arguments: ["heartbeat-failover", "replicated-kv"])
+  @Test(.long, arguments: ["heartbeat-failover", "replicated-kv"])
   func whatIsFollowedFromEventToEventIsWhatASearchFindsInTheEnd(system: String) throws {
     let chaos = try chaos(system, [])
     var broken = 0

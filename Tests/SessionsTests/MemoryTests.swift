@@ -1,4 +1,5 @@
 import Testing
+import Sampling
 
 @testable import Engine
 @testable import Sessions
@@ -66,7 +67,7 @@ private struct Hoard: System {
     #expect(pieces.world.eventCount == whole.eventCount && pieces.world.digest == whole.digest)
   }
 
-  @Test func `snapshots that weigh much lie further apart, and time goes back as before`() {
+  @Test(.long) func `snapshots that weigh much lie further apart, and time goes back as before`() {
     var session = Session(Hoard.scenario(size: 120))
     session.advance(by: .seconds(100))
     #expect(session.world.stopReason == nil && session.world.stateBytes > 50_000_000)

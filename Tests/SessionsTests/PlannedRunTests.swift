@@ -1,5 +1,6 @@
 import Checkers
 import Engine
+import Sampling
 import Systems
 import Testing
 import Wording
@@ -15,7 +16,7 @@ func chaos(_ system: String, _ settings: [Command] = [], kinds: [FaultKind]? = n
 let majority = Command.set(parameter: "rule", to: .text("majority"))
 
 @Suite struct PlannedRunTests {
-  @Test func theSameSeedGivesTheSamePlanAndTheSameRun() throws {
+  @Test(.long) func theSameSeedGivesTheSamePlanAndTheSameRun() throws {
     let chaos = try chaos("heartbeat-failover", [majority])
     for seed in 0..<UInt64(10) {
       let plan = try chaos.plan(seed)
@@ -26,7 +27,7 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test func byDefaultOnlyThatHappensWhatTheSystemSurvives() throws {
+  @Test(.long) func byDefaultOnlyThatHappensWhatTheSystemSurvives() throws {
     let chaos = try chaos("replicated-kv")
     for seed in 0..<UInt64(100) {
       #expect(try !chaos.plan(seed).kinds.contains(.wipe))
@@ -34,9 +35,8 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test(arguments: Catalog.netsplit.names) func afterThePlanEverythingIsHealedAndStaysSo(_ system: String)
-    throws
-  {
+  @Test(.long, arguments: Catalog.netsplit.names)
+  func afterThePlanEverythingIsHealedAndStaysSo(_ system: String) throws {
     let chaos = try chaos(system, kinds: FaultKind.allCases)
     // Plans hardly depend on the system, so each system gets seeds of its own.
     let first = UInt64(try #require(Catalog.netsplit.names.firstIndex(of: system))) * 8
@@ -50,7 +50,7 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test func aScriptOfTheCommandsGivesTheSameRun() throws {
+  @Test(.long) func aScriptOfTheCommandsGivesTheSameRun() throws {
     let chaos = try chaos("heartbeat-failover", [majority], kinds: FaultKind.allCases)
     for seed in 0..<UInt64(20) {
       let planned = chaos.play(try chaos.plan(seed), seed: seed)

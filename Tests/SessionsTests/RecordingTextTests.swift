@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Testing
 
 @testable import Sessions
@@ -180,7 +181,7 @@ import Testing
     #expect(refusal(text) == message)
   }
 
-  @Test func limitsHaveTheirOwnMessages() {
+  @Test(.long) func limitsHaveTheirOwnMessages() {
     let header = "netsplit recording 2\n"
     let runs = (1...1_001).map { "run r\($0)\nsystem heartbeat-failover\n" }.joined()
     #expect(refusal(header + runs) == "2002:5: a recording has at most 1000 runs")
@@ -200,7 +201,7 @@ import Testing
     #expect(often.runs.last?.scenario.seed == 1_001 && often.run(named: "first") != nil)
   }
 
-  @Test func damagedRecordingsNeverTrap() {
+  @Test(.long) func damagedRecordingsNeverTrap() {
     var random = Random(seed: 4, stream: "recordings")
     let noise = Array("0s/|\"\n#x=f \u{1B}")
     for _ in 0..<1_000 {

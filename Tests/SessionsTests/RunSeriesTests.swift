@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Systems
 import Testing
 import Wording
@@ -66,7 +67,7 @@ import Wording
     return bucket
   }
 
-  @Test(arguments: ["replicated-kv", "heartbeat-failover"], [1, 2, 3, 4, 5, 6])
+  @Test(.long, arguments: ["replicated-kv", "heartbeat-failover"], [1, 2, 3, 4, 5, 6])
   func `every bucket is what the trace and the history say`(_ name: String, _ seed: UInt64) throws {
     var followed = RunSeries()
     let world = try Self.run(name, seed: seed) { followed.follow($0, generation: 1) }

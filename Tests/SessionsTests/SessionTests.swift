@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Systems
 import Testing
 import Wording
@@ -23,7 +24,7 @@ import Wording
     #expect(Playback(playing: other).world.digest != first.digest)
   }
 
-  @Test(arguments: [Scripts.heartbeat, Scripts.busy])
+  @Test(.long, arguments: [Scripts.heartbeat, Scripts.busy])
   func seekingFromAnywhereShowsWhatAFreshRunShows(_ text: String) throws {
     var session = try session(text)
     session.advance(by: .seconds(3))
@@ -39,7 +40,7 @@ import Wording
     #expect(session.now == Instant.zero + .seconds(3), "the live edge comes first")
   }
 
-  @Test(arguments: [Scripts.heartbeat, Scripts.busy])
+  @Test(.long, arguments: [Scripts.heartbeat, Scripts.busy])
   func steppingAndSteppingBackAreInverseAtEveryPlace(_ text: String) throws {
     var session = try session(text)
     var past = [portrait(session.world)]

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Systems
 import Testing
 import Wording
@@ -19,17 +20,17 @@ import Wording
     }
   }
 
-  @Test(arguments: 0..<24)
+  @Test(.long, arguments: 0..<24)
   func everyPlaceThatAWalkReachesIsThatOfAFreshRun(seed: Int) throws {
     try walk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed), actions: 50)
   }
 
-  @Test(arguments: 0..<6)
+  @Test(.long, arguments: 0..<6)
   func aWalkOverManySnapshotsReachesThePlacesOfAFreshRun(seed: Int) throws {
     try walk(Scripts.scenario(Scripts.busy), seed: UInt64(seed), actions: 50)
   }
 
-  @Test(arguments: 0..<6)
+  @Test(.long, arguments: 0..<6)
   func everyCutOfTheRecordingOfAWalkIsResumedWhereItWas(seed: Int) throws {
     var walk = try Walk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed))
     var lines = [RecordingText.header], states: [(lines: Int, run: Run)] = []

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Systems
 import Testing
 import Wording
@@ -18,7 +19,7 @@ import Wording
     return RunVerdict(of: Playback(playing: run).world, demandsProgress: shrinking.demandsProgress)
   }
 
-  @Test func theSmallerScriptBreaksTheSamePromise() throws {
+  @Test(.long) func theSmallerScriptBreaksTheSamePromise() throws {
     let chaos = try chaos("heartbeat-failover", [alone])
     let violations = try violations(chaos, 0..<10)
     #expect(Set(violations.map(\.violation.promise)).count == 2)
@@ -41,7 +42,7 @@ import Wording
     }
   }
 
-  @Test func timesAreRoundedAndTheEndComesEarly() throws {
+  @Test(.long) func timesAreRoundedAndTheEndComesEarly() throws {
     let chaos = try chaos("heartbeat-failover", [alone])
     var rounded = 0, all = 0
     for violation in try violations(chaos, 0..<6) {
@@ -56,7 +57,7 @@ import Wording
     #expect(rounded * 2 > all, "\(rounded) of \(all)")
   }
 
-  @Test func missingProgressIsShrunkWithTheNetworkHealed() throws {
+  @Test(.long) func missingProgressIsShrunkWithTheNetworkHealed() throws {
     let slow = Command.set(parameter: "promote_after", to: .time(.seconds(600)))
     let chaos = try chaos("heartbeat-failover", [majority, slow])
     let violation = try #require(try violations(chaos, 0..<5).first)

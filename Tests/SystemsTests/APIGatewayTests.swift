@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Testing
 
 /// The rules of `APIGateway`'s header. recs takes 10 s from 5 s to 25 s.
@@ -46,10 +47,10 @@ import Testing
     let world = try play("api-gateway", "nodes \(nodes)", until: "1s")
     #expect(world.violations.isEmpty && world.misnamed().isEmpty)
   }
-  @Test func `no fault that it survives breaks a promise`() throws {
+  @Test(.long) func `no fault that it survives breaks a promise`() throws {
     #expect(try promisesBroken(in: "api-gateway") == [])
   }
-  @Test func `chaos finds the shared pool and the missing timeout`() throws {
+  @Test(.long) func `chaos finds the shared pool and the missing timeout`() throws {
     let shared = try promisesBroken(in: "api-gateway", with: ["bulkhead": .bool(false)], kinds: [.crash])
     #expect(shared == ["no request fails because another service has all threads"])
     let patient = try promisesBroken(in: "api-gateway", with: ["timeout": .time(.zero)], kinds: [.cut])

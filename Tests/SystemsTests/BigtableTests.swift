@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -74,7 +75,8 @@ import Wording
       })
   }
 
-  @Test func `random faults find the server that does not look at its lock, and nothing otherwise`() throws {
+  @Test(.long)
+  func `random faults find the server that does not look at its lock, and nothing otherwise`() throws {
     #expect(try found([]) == [], "netsplit chaos bigtable --seeds 0...7")
     let careless = try found([.set(parameter: "check", to: .bool(false))])
     #expect(careless.contains("no read misses a write that was acknowledged before it"), "--set check=off")

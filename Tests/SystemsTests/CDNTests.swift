@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -73,7 +74,7 @@ import Wording
     }
     return nil
   }
-  @Test func `no fault that it survives breaks a promise`() throws {
+  @Test(.long) func `no fault that it survives breaks a promise`() throws {
     #expect(try broken() == nil, "netsplit chaos cdn --seeds 0...2")
   }
 }

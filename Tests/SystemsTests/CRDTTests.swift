@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -64,7 +65,7 @@ import Wording
       }
     }
   }
-  @Test(arguments: ["g-counter", "pn-counter", "lww-set", "or-set"])
+  @Test(.long, arguments: ["g-counter", "pn-counter", "lww-set", "or-set"])
   func `no fault that it survives keeps a type from converging`(_ type: String) throws {
     // A counter that only grows refuses one kind of request for ever.
     let found = try violations(of: type).filter {
@@ -72,7 +73,7 @@ import Wording
     }
     #expect(found.isEmpty, "\(found)")
   }
-  @Test func `random faults find what is wrong with the plain counter`() throws {
+  @Test(.long) func `random faults find what is wrong with the plain counter`() throws {
     let found = try violations(of: "counter")
     for promise in ["all replicas hold the same values", "every like counts once"] {
       #expect(found.contains { $0.promise == promise }, "\(found)")

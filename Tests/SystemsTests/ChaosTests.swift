@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -29,10 +30,13 @@ import Workloads
     var testDescription: String { ([system] + settings.map { "\($0.0)=\($0.1)" }).joined(separator: " ") }
   }
 
-  @Test(arguments: [
-    Case("heartbeat-failover", ("rule", .text("majority"))), Case("replicated-kv"), Case("ping-stream"),
-    Case("ping-stream", ("transport", .text("tcp"))), Case("heartbeat-fd"),
-  ]) func aSystemKeepsItsPromisesUnderEveryFaultThatItClaimsToSurvive(_ what: Case) throws {
+  @Test(
+    .long,
+    arguments: [
+      Case("heartbeat-failover", ("rule", .text("majority"))), Case("replicated-kv"), Case("ping-stream"),
+      Case("ping-stream", ("transport", .text("tcp"))), Case("heartbeat-fd"),
+    ]) func aSystemKeepsItsPromisesUnderEveryFaultThatItClaimsToSurvive(_ what: Case) throws
+  {
     let chaos = try Self.chaos(what.system, what.settings)
     var faults = 0, acknowledged = 0
     for seed in UInt64(0)..<60 {
@@ -61,9 +65,10 @@ import Workloads
     (Case("swim", ("refute", .bool(false))), nil),
   ]
 
-  @Test(arguments: bugs) func aClassicBugIsFoundWithinAFewSeedsAndShrunkToAScriptThatShowsIt(
-    _ what: Case, _ kinds: [FaultKind]?
-  ) throws {
+  @Test(.long, arguments: bugs)
+  func aClassicBugIsFoundWithinAFewSeedsAndShrunkToAScriptThatShowsIt(_ what: Case, _ kinds: [FaultKind]?)
+    throws
+  {
     let chaos = try Self.chaos(what.system, what.settings, kinds: kinds)
     var found: Chaos.FailingSeed?
     for seed in UInt64(0)..<60 where found == nil { found = try chaos.failure(of: seed) }
@@ -100,7 +105,7 @@ import Workloads
     "swim": ("detector", ["all_to_all"]), "token-bank": ("audit", ["naive"]),
   ]
 
-  @Test func messagesAndFieldsHaveTheNamesThatTheSystemSays() throws {
+  @Test(.long) func messagesAndFieldsHaveTheNamesThatTheSystemSays() throws {
     for entry in Catalog.netsplit.all {
       let name = entry.schema.description.name
       // The settings come in turns, and the usual ones last.
@@ -125,7 +130,7 @@ import Workloads
     }
   }
 
-  @Test func aRunWhoseMessagesMultiplyWithoutEndIsEndedAndSaysSo() throws {
+  @Test(.long) func aRunWhoseMessagesMultiplyWithoutEndIsEndedAndSaysSo() throws {
     // Each copy of a ball is passed on like the ball itself.
     let chaos = Chaos(
       Workload.pingPong.system, until: Instant(microseconds: 60_000_000), kinds: [.duplicate])
@@ -149,7 +154,7 @@ import Workloads
     #expect(try plan(1).steps != plan(2).steps)
   }
 
-  @Test func eachKindOfFaultIsThereInSomePlansAndMissingInOthers() throws {
+  @Test(.long) func eachKindOfFaultIsThereInSomePlansAndMissingInOthers() throws {
     let plans = try (UInt64(0)..<200).map { try plan($0) }
     for kind in FaultKind.allCases {
       let count = plans.count { $0.kinds.contains(kind) }
@@ -171,7 +176,7 @@ import Workloads
     #expect(compared > 4)
   }
 
-  @Test func everyCommandOfAPlanIsReadBackFromItsText() throws {
+  @Test(.long) func everyCommandOfAPlanIsReadBackFromItsText() throws {
     let chaos = Chaos(
       Catalog.netsplit.all[0], until: Instant(microseconds: 60_000_000), kinds: FaultKind.allCases)
     let text = CommandText(roster: roster, schema: schema)

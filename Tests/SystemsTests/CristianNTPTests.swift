@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -43,7 +44,7 @@ import Wording
     #expect(error(world) == .milliseconds(off) && time(world, "bound") == .milliseconds(50))
   }
 
-  @Test func theErrorIsAtMostHalfTheDelayWhateverTheDelaysAre() throws {
+  @Test(.long) func theErrorIsAtMostHalfTheDelayWhateverTheDelaysAre() throws {
     var largest = 0.0
     for seed in UInt64(0)..<40 {
       let link = ["uniform 0ms 300ms", "exponential 40ms", "lognormal 30ms sigma 1"][Int(seed % 3)]
@@ -134,12 +135,12 @@ import Wording
     }
   }
 
-  @Test func throughEveryFaultCGetsTheTimeAgainAndNoLeaseEndsEarly() throws {
+  @Test(.long) func throughEveryFaultCGetsTheTimeAgainAndNoLeaseEndsEarly() throws {
     let found = try violations(0..<40, [("poll", .time(.seconds(2)))])
     #expect(found.isEmpty, "\(found): netsplit chaos cristian-ntp --set poll=2s --seeds 0...39 --until 80s")
   }
 
-  @Test func leasesByTheWallClockAreFoundWithinAFewSeeds() throws {
+  @Test(.long) func leasesByTheWallClockAreFoundWithinAFewSeeds() throws {
     let found = try violations(0..<40, [("poll", .time(.seconds(2))), ("lease_by", .text("wall"))])
     #expect(Set(found.map(\.1.promise)) == ["no lease ends before its time is over"])
   }

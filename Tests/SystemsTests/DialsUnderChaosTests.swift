@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -14,14 +15,16 @@ import Testing
     return Chaos(entry, settings: settings)
   }
 
-  @Test(arguments: [
-    ("two-generals dawn=5m", UInt64(0)),
-    ("web-tiers web=3 databases=0 balancers=1 queue_cap=436 patience=33568333us", 126),
-    ("shared-pool weight=1 patience=45687862us", 621),
-    ("cristian-ntp poll=52044929us slew=685", 392),
-    ("queue-server max_retries=4 queue_cap=64 population=2", 416),
-    ("token-bank senders=1", 368),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("two-generals dawn=5m", UInt64(0)),
+      ("web-tiers web=3 databases=0 balancers=1 queue_cap=436 patience=33568333us", 126),
+      ("shared-pool weight=1 patience=45687862us", 621),
+      ("cristian-ntp poll=52044929us slew=685", 392),
+      ("queue-server max_retries=4 queue_cap=64 population=2", 416),
+      ("token-bank senders=1", 368),
+    ])
   func `a system is not accused of doing what its dials say`(_ words: String, _ seed: UInt64) throws {
     let chaos = try chaos(words)
     let command = "netsplit chaos \(words.replacing(" ", with: " --set ")) --seeds \(seed)"
@@ -29,14 +32,16 @@ import Testing
     #expect(chaos.unmetAssumption == nil)
   }
 
-  @Test(arguments: [
-    ("durability needed=3", UInt64(12), "nines"),
-    ("queue-server queue_cap=128 timeout=927432us", 687, "takes longer than a caller waits"),
-    ("queue-server rate=300", 0, "more callers come"),
-    ("quorum-kv r=1 w=1", 0, "R + W"),
-    ("generals generals=3", 0, "four generals"),
-    ("service-registry retries=0", 0, "without a retry"),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      ("durability needed=3", UInt64(12), "nines"),
+      ("queue-server queue_cap=128 timeout=927432us", 687, "takes longer than a caller waits"),
+      ("queue-server rate=300", 0, "more callers come"),
+      ("quorum-kv r=1 w=1", 0, "R + W"),
+      ("generals generals=3", 0, "four generals"),
+      ("service-registry retries=0", 0, "without a retry"),
+    ])
   func `dials that are said not to work do break a promise`(_ words: String, _ seed: UInt64, _ reason: String)
     throws
   {

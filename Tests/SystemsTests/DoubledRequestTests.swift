@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -11,7 +12,7 @@ import Testing
     return (rules[entry.name] ?? [""]).map { (entry.name, $0.isEmpty ? [] : [$0]) }
   }
 
-  @Test(arguments: cases)
+  @Test(.long, arguments: cases)
   func `a write that arrives again much later changes nothing`(_ system: String, _ rules: [String]) throws {
     let entry = try Catalog.netsplit.entry(named: system)
     for example in entry.schema.description.examples {

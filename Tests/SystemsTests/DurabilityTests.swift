@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -58,12 +59,15 @@ import Wording
   struct Case: Sendable { let copies: Int, needed: Int, afr: Int, days: Int, years: Int }
   /// With so many broken disks and so long repairs, a simulation of 160 photos measures what the Markov chain
   /// says.
-  @Test(arguments: [
-    Case(copies: 1, needed: 1, afr: 10, days: 7, years: 5),
-    Case(copies: 2, needed: 1, afr: 100, days: 14, years: 8),
-    Case(copies: 3, needed: 1, afr: 100, days: 60, years: 8),
-    Case(copies: 4, needed: 2, afr: 100, days: 30, years: 8),
-  ]) func `the chain and the simulation agree where both can measure`(_ what: Case) throws {
+  @Test(
+    .long,
+    arguments: [
+      Case(copies: 1, needed: 1, afr: 10, days: 7, years: 5),
+      Case(copies: 2, needed: 1, afr: 100, days: 14, years: 8),
+      Case(copies: 3, needed: 1, afr: 100, days: 60, years: 8),
+      Case(copies: 4, needed: 2, afr: 100, days: 30, years: 8),
+    ]) func `the chain and the simulation agree where both can measure`(_ what: Case) throws
+  {
     let script = """
       set copies \(what.copies)
       set needed \(what.needed)
@@ -81,7 +85,7 @@ import Wording
     let expected = 1 - (0..<what.years).reduce(1.0) { all, _ in all * kept }, found = Double(lost) / (4 * 160)
     #expect(abs(found - expected) < 0.06, "lost \(found), expected \(expected)")
   }
-  @Test func `fires take all photos of one building as often as the chain says`() throws {
+  @Test(.long) func `fires take all photos of one building as often as the chain says`() throws {
     let script = "set buildings 1\nset fire 5"
     let burnt = try (UInt64(1)...40).count { seed in
       number("lost", in: try service(script, seed: seed, until: "60s")) == 160
@@ -144,7 +148,7 @@ import Wording
         .map { ($0.promise, seed) }
     }
   }
-  @Test func `no fault that it survives loses a photo or stops the repairs for ever`() throws {
+  @Test(.long) func `no fault that it survives loses a photo or stops the repairs for ever`() throws {
     let found = try violations([], kinds: nil, seeds: 0..<8)
     #expect(found.isEmpty, "netsplit run durability --seed N --faults N --until 60s: \(found)")
   }

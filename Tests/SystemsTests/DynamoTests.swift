@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -27,7 +28,7 @@ import Wording
     #expect(world.rows(of: "hints") == [])
   }
 
-  @Test func `a node that leaves the ring gives away its keys, and no other key moves`() {
+  @Test(.long) func `a node that leaves the ring gives away its keys, and no other key moves`() {
     let nodes = (0..<10).map(NodeID.init)
     let all = HashRing(nodes: nodes, virtualNodes: 64)
     let fewer = HashRing(nodes: Array(nodes.dropLast()), virtualNodes: 64)
@@ -137,7 +138,8 @@ import Wording
       })
   }
 
-  @Test func `faults lose no write with an ok, and in the end the homes of a cart hold the same versions`()
+  @Test(.long)
+  func `faults lose no write with an ok, and in the end the homes of a cart hold the same versions`()
     throws
   {
     #expect(try violations([], seeds: 0..<12) == [], "netsplit chaos dynamo --seeds 0...11")

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -106,7 +107,7 @@ import Wording
 
   // MARK: Under random faults
 
-  @Test func `no fault that it survives loses a record or leaves a chunk without its copies`() throws {
+  @Test(.long) func `no fault that it survives loses a record or leaves a chunk without its copies`() throws {
     let chaos = Chaos(try Catalog.netsplit.entry(named: "gfs"), until: Instant(microseconds: 60_000_000))
     for seed in UInt64(0)..<8 {
       let found = RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, demandsProgress: true)

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Testing
 import Wording
 
@@ -20,7 +21,8 @@ import Wording
     12s op q lock
     """
 
-  @Test(arguments: [UInt64(1), 2, 3]) func theOwnCounterIsTheEnginesAfterEveryEvent(_ seed: UInt64) throws {
+  @Test(.long, arguments: [UInt64(1), 2, 3])
+  func theOwnCounterIsTheEnginesAfterEveryEvent(_ seed: UInt64) throws {
     var compared = 0
     for millisecond in stride(from: Int64(0), through: 30_000, by: 500) {
       let world = try play("gossip-trio", seed: seed, Self.troubled, until: "\(millisecond)ms")
@@ -76,7 +78,7 @@ import Wording
     #expect(chain?.map { "\(world.roster.name($0.from))>\(world.roster.name($0.to))" } == ["p>q", "q>r"])
   }
 
-  @Test(arguments: [UInt64(4)])
+  @Test(.long, arguments: [UInt64(4)])
   func oneEventHappensBeforeAnotherExactlyWhenItsVectorIsSmallerAndThenItsNumberIsSmallerToo(_ seed: UInt64)
     throws
   {

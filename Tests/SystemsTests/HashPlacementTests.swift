@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -91,7 +92,7 @@ import Wording
     #expect(keys(world)[0] == 1_000)
   }
 
-  @Test func `no fault that it survives loses a key or leaves one where it does not belong`() throws {
+  @Test(.long) func `no fault that it survives loses a key or leaves one where it does not belong`() throws {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: Self.system), until: Instant(microseconds: 60_000_000))
     for seed in UInt64(0)..<8 {

@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import Sampling
 import Testing
 
 @testable import Systems
@@ -30,7 +31,7 @@ import Testing
 
   /// With one place each, the largest of five parts is H(5) = 2.28 times the mean on average. The others are
   /// means of 400 rings whose places were drawn at random by another program.
-  @Test(arguments: [(places: 1, expected: 2.28), (32, 1.22), (100, 1.12)])
+  @Test(.long, arguments: [(places: 1, expected: 2.28), (32, 1.22), (100, 1.12)])
   func `the more places a server has, the nearer is the fullest one to the mean`(
     _ places: Int, _ expected: Double
   ) {

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -151,7 +152,8 @@ import Wording
       })
   }
 
-  @Test func `random faults find the early ok and the late offset, and break nothing without them`() throws {
+  @Test(.long)
+  func `random faults find the early ok and the late offset, and break nothing without them`() throws {
     #expect(try found([]) == [], "netsplit chaos kafka --seeds 0...4")
     let one = try found([.set(parameter: "acks", to: .text("one"))])
     #expect(one.contains("no acknowledged write is lost"), "--set acks=one")

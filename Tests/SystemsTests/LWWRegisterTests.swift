@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -74,12 +75,12 @@ import Wording
     }
   }
 
-  @Test func byVersionNoFaultMakesAWriteLoseToWhatItsReplicaHeld() throws {
+  @Test(.long) func byVersionNoFaultMakesAWriteLoseToWhatItsReplicaHeld() throws {
     let found = try violations(0..<40, [.set(parameter: "stamp", to: .text("version"))])
     #expect(found.isEmpty, "\(found): netsplit chaos lww-register --set stamp=version --seeds 0...39")
   }
 
-  @Test func byClockThatIsFoundWithinAFewSeedsAndNothingElse() throws {
+  @Test(.long) func byClockThatIsFoundWithinAFewSeedsAndNothingElse() throws {
     let found = try violations(0..<40, [])
     #expect(Set(found.map(\.1.promise)) == ["no write loses to a value that its replica held already"])
   }

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -138,7 +139,7 @@ import Wording
     #expect(kept.violations == [] && entries(kept) == ["q", "p"], "\(kept.story)")
   }
 
-  @Test func thePromisesStandUnderEveryFaultThatTheyClaimToSurvive() throws {
+  @Test(.long) func thePromisesStandUnderEveryFaultThatTheyClaimToSurvive() throws {
     let entry = try Catalog.netsplit.entry(named: "gossip-trio")
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000))
     var faults = 0, entered = 0

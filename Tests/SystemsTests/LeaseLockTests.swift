@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -120,11 +121,11 @@ import Wording
     }
   }
 
-  @Test func `no fault that it survives breaks a promise`() throws {
+  @Test(.long) func `no fault that it survives breaks a promise`() throws {
     #expect(try broken([]) == [], "netsplit chaos lease-lock --seeds 0...39")
   }
 
-  @Test(arguments: ["off", "writes"])
+  @Test(.long, arguments: ["off", "writes"])
   func `without a comparison of all requests, acknowledged lines are lost`(_ fencing: String) throws {
     // Slow workers, so that more pauses and late messages come at the wrong moment.
     let time = Value.time(.milliseconds(500))

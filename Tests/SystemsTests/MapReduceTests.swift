@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -104,7 +105,7 @@ import Wording
     #expect(world.violations == ["a complete index has the right counts"], "\(tasks(world))")
   }
 
-  @Test func `chaos finds both mistakes, and nothing without them`() throws {
+  @Test(.long) func `chaos finds both mistakes, and nothing without them`() throws {
     func failures(_ settings: [(String, String)], _ seeds: Range<UInt64>) throws -> [UInt64] {
       let chaos = Chaos(
         try Catalog.netsplit.entry(named: Self.system), until: Instant(microseconds: 60_000_000),

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -125,14 +126,17 @@ import Wording
       }
     }
   }
-  @Test func `no fault that it survives breaks a promise`() throws {
+  @Test(.long) func `no fault that it survives breaks a promise`() throws {
     let found = try violations()
     #expect(found.isEmpty, "\(found)")
   }
-  @Test(arguments: [
-    ("fallback", "a page fails only without an answer of a db"),
-    ("retry", "a page does without a part only if all copies were asked"),
-  ]) func `random faults find what is missing`(_ rule: String, _ promise: String) throws {
+  @Test(
+    .long,
+    arguments: [
+      ("fallback", "a page fails only without an answer of a db"),
+      ("retry", "a page does without a part only if all copies were asked"),
+    ]) func `random faults find what is missing`(_ rule: String, _ promise: String) throws
+  {
     let found = try violations(" --set \(rule)=off", [.set(parameter: rule, to: .bool(false))])
     #expect(found.contains { $0.promise == promise }, "\(found)")
   }

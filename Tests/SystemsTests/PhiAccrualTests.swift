@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Testing
 
 @testable import Systems
@@ -58,7 +59,7 @@ import Testing
     #expect(window.mean == 25 && window.deviation == 5)
   }
   /// phi 1, 2, 3: one mistake in 10, 100, 1000 silences of a living node, if its gaps are normal.
-  @Test(arguments: [(1, 0.1), (2, 0.01), (3, 0.001)])
+  @Test(.long, arguments: [(1, 0.1), (2, 0.01), (3, 0.001)])
   func aThresholdIsTheChanceOfAMistakeWhereGapsAreNormal(_ threshold: Int, _ chance: Double) {
     var random = Random(seed: 4, stream: "gaps")
     var window = PhiAccrual(capacity: 1_000, expected: 200_000)

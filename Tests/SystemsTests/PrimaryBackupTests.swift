@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -98,13 +99,12 @@ import Wording
     }
   }
 
-  @Test func `with sync, no fault that it survives breaks a promise, whoever is promoted when`()
-    throws
-  {
+  @Test(.long)
+  func `with sync, no fault that it survives breaks a promise, whoever is promoted when`() throws {
     #expect(try broken(mode: "sync") == [], "netsplit chaos primary-backup --seeds 0...39")
   }
 
-  @Test func `with async, acknowledged writes are lost`() throws {
+  @Test(.long) func `with async, acknowledged writes are lost`() throws {
     let found = try broken(mode: "async")
     #expect(found.contains("no acknowledged write is lost"), "--set mode=async: \(found)")
   }

@@ -1,12 +1,10 @@
 import Engine
-import Foundation
+import Sampling
 import Sessions
 import Testing
 import Wording
 
 @testable import Systems
-
-private let isSweep = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != nil
 
 /// 80 callers a second, a server for 100, and three seconds of silence at 10 s: the lesson's stall.
 @Suite struct QueueServerTests {
@@ -30,7 +28,7 @@ private let isSweep = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != n
 
   // MARK: the lesson's figures
 
-  @Test func threeImmediateRetriesKeepTheGoodputAtZeroForTheRemaining77Seconds() throws {
+  @Test(.long) func threeImmediateRetriesKeepTheGoodputAtZeroForTheRemaining77Seconds() throws {
     for seed in UInt64(1)...(isSweep ? 20 : 1) {
       let world = try Self.stalled(seed: seed, until: "90s")
       let goodput = world.series("goodput"), offered = world.series("offered")
@@ -41,7 +39,7 @@ private let isSweep = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != n
       #expect((300...340).contains(mean), "seed \(seed): \(mean) a second")
     }
   }
-  @Test func backoffWithJitterAloneKeepsItAtZeroToo() throws {
+  @Test(.long) func backoffWithJitterAloneKeepsItAtZeroToo() throws {
     for seed in UInt64(1)...(isSweep ? 20 : 1) {
       let world = try Self.stalled("backoff exponential", seed: seed, until: isSweep ? "90s" : "40s")
       #expect(world.series("goodput")[13...].allSatisfy { $0 == 0 }, "seed \(seed)")
@@ -50,19 +48,19 @@ private let isSweep = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != n
       #expect((300...340).contains(mean), "seed \(seed): \(mean) a second")
     }
   }
-  @Test func aRetryBudgetOfATenthRecovers9To19SecondsAfterTheStall() throws {
+  @Test(.long) func aRetryBudgetOfATenthRecovers9To19SecondsAfterTheStall() throws {
     for seed in UInt64(1)...(isSweep ? 40 : 5) {
       let seconds = Self.recovery(try Self.stalled("budget on", seed: seed, until: "45s"))
       #expect(seconds.map { (9...19).contains($0) } ?? false, "seed \(seed): \(seconds ?? -1)")
     }
   }
-  @Test func turningCallersAwayAtAQueueOf80RecoversInASecondWithThreeImmediateRetries() throws {
+  @Test(.long) func turningCallersAwayAtAQueueOf80RecoversInASecondWithThreeImmediateRetries() throws {
     for seed in UInt64(1)...(isSweep ? 40 : 3) {
       let seconds = Self.recovery(try Self.stalled("queue_cap 80", seed: seed, until: "25s"))
       #expect(seconds.map { $0 <= 1 } ?? false, "seed \(seed): \(seconds ?? -1)")
     }
   }
-  @Test func aLongerQueueAndARestartOfTheServerDoNotHelp() throws {
+  @Test(.long) func aLongerQueueAndARestartOfTheServerDoNotHelp() throws {
     let longer = try Self.stalled("queue_cap 1000", until: "30s")
     #expect(longer.series("goodput")[13...].allSatisfy { $0 == 0 })
     let restarted = try Self.stalled(then: "20s crash server\n21s restart server", until: "35s")
@@ -125,7 +123,7 @@ private let isSweep = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != n
     let differences = zip(noted[..<12], before.series("queue")[..<12]).map { abs($0 - $1) }
     #expect(differences.allSatisfy { $0 <= 1 }, "\(noted) \(before.series("queue"))")
   }
-  @Test(arguments: ["crash server", "crash server wipe"])
+  @Test(.long, arguments: ["crash server", "crash server wipe"])
   func theSeriesOutliveACrash(_ crash: String) throws {
     let before = try Self.stalled(until: "20s")
     let down = try Self.stalled(then: "20s \(crash)", until: "22s")
@@ -147,7 +145,7 @@ private let isSweep = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != n
     let world = try Self.stalled("queue_cap 80", until: "13s")
     #expect(Self.number("queue", world) == 80 && Self.number("turned_away", world) > 100)
   }
-  @Test func theUnboundedQueueIsFoundAsTheBug() throws {
+  @Test(.long) func theUnboundedQueueIsFoundAsTheBug() throws {
     let entry = try Catalog.netsplit.entry(named: "queue-server")
     let chaos = Chaos(
       entry, until: Instant(microseconds: 40_000_000),
@@ -209,7 +207,7 @@ private let isSweep = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != n
 
   /// Times in milliseconds: the server needs 10 of them for a request. W = 1 / (mu - lambda) and its
   /// exponential distribution; for M/D/1 half of its waiting, Pollaczek and Khinchine.
-  @Test(arguments: isSweep ? [50, 80, 90] : [50])
+  @Test(.long, arguments: isSweep ? [50, 80, 90] : [50])
   func theSojournIsThatOfMM1AndTheWaitingOfMD1HalfOfIt(_ rate: Int) throws {
     let load = Double(rate) / 100, seconds = isSweep ? 3_600 : 240
     let sojourn = 10 / (1 - load)

@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -116,12 +117,14 @@ import Wording
     let fresh: [Double]
     var testDescription: String { "N=\(n) R=\(r) W=\(w)" }
   }
-  @Test(arguments: [
-    Staleness(n: 3, r: 1, w: 1, fresh: [0.3333, 0.5556, 0.7037]),
-    Staleness(n: 3, r: 2, w: 1, fresh: [0.6667, 0.8889]),
-    Staleness(n: 3, r: 1, w: 2, fresh: [0.6667, 0.8889]), Staleness(n: 3, r: 2, w: 2, fresh: [1, 1]),
-    Staleness(n: 5, r: 1, w: 1, fresh: [0.2, 0.36]),
-  ])
+  @Test(
+    .long,
+    arguments: [
+      Staleness(n: 3, r: 1, w: 1, fresh: [0.3333, 0.5556, 0.7037]),
+      Staleness(n: 3, r: 2, w: 1, fresh: [0.6667, 0.8889]),
+      Staleness(n: 3, r: 1, w: 2, fresh: [0.6667, 0.8889]), Staleness(n: 3, r: 2, w: 2, fresh: [1, 1]),
+      Staleness(n: 5, r: 1, w: 1, fresh: [0.2, 0.36]),
+    ])
   func `a read of R replicas misses the last k writes to W as often as (C(N-W,R) : C(N,R))^k`(
     _ what: Staleness
   ) throws {
@@ -165,7 +168,8 @@ import Wording
     return Int64(1_000 * (share() < 0.9122 ? 0.235 / pow(share(), 1 / 10) : -log(share()) / 1.66))
   }
 
-  @Test func `with the delays of LinkedIn's SSDs, 97.4 % of the reads right after an ok see the write`()
+  @Test(.long)
+  func `with the delays of LinkedIn's SSDs, 97.4 % of the reads right after an ok see the write`()
     throws
   {
     var world = try world("nodes n1 n2 n3 far\nclient c near far\nset w 1\nset r 1", until: "1s")
@@ -209,13 +213,14 @@ import Wording
       })
   }
 
-  @Test func `faults break nothing if R + W is more than N, or a leader is asked`() throws {
+  @Test(.long) func `faults break nothing if R + W is more than N, or a leader is asked`() throws {
     #expect(try broken(by: [], seeds: 20) == [], "netsplit chaos quorum-kv --seeds 0...19")
     #expect(try broken(by: [("reads", .text("leader"))], seeds: 12) == [], "--set reads=leader")
     #expect(try broken(by: [("w", .int(3)), ("r", .int(1))], seeds: 8) == [], "--set w=3 --set r=1")
   }
 
-  @Test func `faults make reads stale if R + W is not more than N, and still all copies agree in the end`()
+  @Test(.long)
+  func `faults make reads stale if R + W is not more than N, and still all copies agree in the end`()
     throws
   {
     let stale: Set = ["no read misses a write that was acknowledged before it"]

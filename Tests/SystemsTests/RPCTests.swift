@@ -1,5 +1,5 @@
 import Engine
-import Foundation
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -136,7 +136,7 @@ import Wording
       settings: [.set(parameter: "dedupe", to: .text(dedupe))], kinds: nil)
   }
 
-  @Test func noCallIsPaidTwiceWhereTheKeyIsWrittenWithTheEntry() throws {
+  @Test(.long) func noCallIsPaidTwiceWhereTheKeyIsWrittenWithTheEntry() throws {
     let chaos = try chaos("atomic")
     var repeated = 0, crashes = 0
     for seed in UInt64(0)..<(isSweep ? 1_000 : 40) {
@@ -159,6 +159,4 @@ import Wording
       "reproduce: netsplit run rpc --seed \(seed) --faults \(seed) --until 60s --set dedupe=\(dedupe)")
     #expect(violation.violation.promise == "no call is paid twice")
   }
-
-  private var isSweep: Bool { ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != nil }
 }

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -146,7 +147,8 @@ private let safety = Raft.Store.safety.map(\.name)
     #expect(end.column("committed", of: "writes") == [.bool(false), .bool(true)])
   }
 
-  @Test func `a larger group takes fewer writes, because its leader has more answers to handle`() throws {
+  @Test(.long)
+  func `a larger group takes fewer writes, because its leader has more answers to handle`() throws {
     func throughput(of nodes: String) throws -> Int {
       let script = """
         nodes \(nodes)
@@ -176,7 +178,7 @@ private let safety = Raft.Store.safety.map(\.name)
       """
     return try world(script, until: end)
   }
-  @Test(arguments: [(3, 500), (5, 250), (7, 167), (9, 125)])
+  @Test(.long, arguments: [(3, 500), (5, 250), (7, 167), (9, 125)])
   func `a leader that needs 1 ms for each message takes 1000 writes a second, shared by its followers`(
     _ servers: Int, _ expected: Int
   ) throws {
@@ -351,8 +353,8 @@ extension Simulation<RaftWithLogs> {
     }.sorted()
   }
 
-  @Test func `five milliseconds of chance in the timeouts end most split votes, fifty end them soon`() throws
-  {
+  @Test(.long)
+  func `five milliseconds of chance in the timeouts end most split votes, fifty end them soon`() throws {
     let five = try downtimes(spread: .milliseconds(5), runs: 200)
     #expect((250...400).contains(five[100]), "median \(five[100]) ms; the paper has 287 ms")
     let fifty = try downtimes(spread: .milliseconds(50), runs: 200)
@@ -371,17 +373,16 @@ extension Simulation<RaftWithLogs> {
   }
 
   /// Here n1 leads again, and a late answer to its first term comes.
-  @Test func `an answer to a round of an earlier term confirms nothing to the leader of a later one`() throws
-  {
+  @Test(.long)
+  func `an answer to a round of an earlier term confirms nothing to the leader of a later one`() throws {
     let violation = try chaos(kinds: [.duplicate, .reorder, .delay]).failure(of: 208)
     #expect(
       violation?.violation.sentence == nil,
       "reproduce: netsplit run raft --seed 208 --faults 208 --kinds duplicate,reorder,delay --until 60s")
   }
 
-  @Test(arguments: UInt64(0)..<6) func `no fault breaks a promise, and all answers are linearizable`(
-    _ seed: UInt64
-  ) throws {
+  @Test(.long, arguments: UInt64(0)..<6)
+  func `no fault breaks a promise, and all answers are linearizable`(_ seed: UInt64) throws {
     let violation = try chaos().failure(of: seed)
     #expect(
       violation?.violation.sentence == nil,
@@ -402,9 +403,8 @@ extension Simulation<RaftWithLogs> {
     Rule(name: "spread", off: .time(.zero), breaks: ["there is one leader, and all follow it"], seed: 2),
   ]
 
-  @Test(arguments: rules) func `random faults find out that a rule is left out`(
-    _ rule: Rule
-  ) throws {
+  @Test(.long, arguments: rules)
+  func `random faults find out that a rule is left out`(_ rule: Rule) throws {
     let chaos = try chaos([(rule.name, rule.off)])
     var found: Chaos.FailingSeed?
     for seed in rule.seed..<rule.seed + 40 where found == nil {

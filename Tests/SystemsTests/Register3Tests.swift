@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -145,7 +146,8 @@ import Wording
       settings: settings, kinds: kinds)
   }
 
-  @Test func `alone, every request that reaches a running replica is answered, whatever the network does`()
+  @Test(.long)
+  func `alone, every request that reaches a running replica is answered, whatever the network does`()
     throws
   {
     let kinds = FaultKind.usual.filter { $0 != .duplicate }
@@ -161,7 +163,7 @@ import Wording
     #expect(received > 500)
   }
 
-  @Test func `alone, only what clients rely on is broken: the replicas agree again`() throws {
+  @Test(.long) func `alone, only what clients rely on is broken: the replicas agree again`() throws {
     let chaos = try chaos([.set(parameter: "mode", to: .text("local"))])
     var broken: Set<String> = []
     for seed in UInt64(0)..<30 {
@@ -172,7 +174,8 @@ import Wording
     #expect(broken.contains("the operations on each key are linearizable"))
   }
 
-  @Test func `the histories of a reader without a write-back have no order, and those of one with it have`()
+  @Test(.long)
+  func `the histories of a reader without a write-back have no order, and those of one with it have`()
     throws
   {
     let whole = try chaos([]), mistaken = try chaos([.set(parameter: "write_back", to: .bool(false))])

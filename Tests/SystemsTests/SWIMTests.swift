@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -26,7 +27,7 @@ import Wording
     #expect(late.unmetEventualInvariants == [])
   }
   /// Section 3.1.
-  @Test func ifOneLinkIsCutTheOthersPingForTheOneThatGetsNoAnswer() throws {
+  @Test(.long) func ifOneLinkIsCutTheOthersPingForTheOneThatGetsNoAnswer() throws {
     let vouched = try play("swim", "\(Self.hasty(3))\n1s cut n3-n7", until: "60s")
     #expect(vouched.global("wrongly_dead") == .int(0) && !vouched.story.contains("declares"))
     let alone = try play("swim", "\(Self.hasty(0))\n1s cut n3-n7", until: "60s")
@@ -74,7 +75,7 @@ import Wording
     return Double(sum) / Double(count)
   }
   /// Section 3.2: 1 / (1 - (1 - 1/(n - 1))^(n - 1)) periods, which tends to e / (e - 1) = 1.582.
-  @Test(arguments: [(10, "400s", 1.5301), (50, "80s", 1.5726)])
+  @Test(.long, arguments: [(10, "400s", 1.5301), (50, "80s", 1.5726)])
   func byChanceACrashIsNoticedAfterTheSameTimeInEveryCluster(
     _ members: Int, _ end: String, _ expected: Double
   ) throws {
@@ -99,7 +100,7 @@ import Wording
     #expect(world.unmetEventualInvariants == ["each member holds for dead who is down, and nobody else"])
     #expect(world.global("wrongly_dead") == .int(1))
   }
-  @Test func afterAPartitionBothSidesFindEachOtherAgain() throws {
+  @Test(.long) func afterAPartitionBothSidesFindEachOtherAgain() throws {
     let world = try play(
       "swim", "1s partition n1 n2 n3 n4 n5 n6 | rest\n20s heal", until: "60s")
     #expect(world.unmetEventualInvariants == [] && world.story.contains("declares n1 dead"), "\(world.story)")
@@ -122,7 +123,7 @@ import Wording
 
   // MARK: Load
 
-  @Test func ifTheClusterDoublesEachMemberSendsAsMuchAsBefore() throws {
+  @Test(.long) func ifTheClusterDoublesEachMemberSendsAsMuchAsBefore() throws {
     func load(_ members: Int, _ detector: String) throws -> Value? {
       try play("swim", "set members \(members)\nset detector \(detector)", until: "10s").global("load")
     }

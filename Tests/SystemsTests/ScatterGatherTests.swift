@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -49,7 +50,7 @@ import Wording
   // MARK: The slowest of twenty
 
   /// 1 - 0.95^20 = 64 %.
-  @Test func `with 20 servers, each slow once in 20 times, two of three searches are slow`() throws {
+  @Test(.long) func `with 20 servers, each slow once in 20 times, two of three searches are slow`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("copies 1", seed: $0) }
     let slow = worlds.map { share("slow", $0) }
     #expect(abs(mean(slow) - 64.2) < 5, "\(slow)")
@@ -58,7 +59,7 @@ import Wording
   }
 
   /// 1 - 0.99^100 = 63 %.
-  @Test func `with 100 servers, each slow once in 100 times, it is the same`() throws {
+  @Test(.long) func `with 100 servers, each slow once in 100 times, it is the same`() throws {
     let nodes = (1...100).map { "n\($0)" } + ["lb", "front", "query", "merge", "rank"]
     let script = """
       nodes \(nodes.joined(separator: " "))
@@ -74,26 +75,26 @@ import Wording
   }
 
   /// Both copies are slow once in 400 times: 1 - (399/400)^20 = 4.9 %.
-  @Test func `a hedge after 15 ms leaves 1 in 20 searches slow, for 5 % more requests`() throws {
+  @Test(.long) func `a hedge after 15 ms leaves 1 in 20 searches slow, for 5 % more requests`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("hedge 15ms", seed: $0) }
     let slow = worlds.map { share("slow", $0) }, extra = worlds.map { share("extra_load", $0) }
     #expect(abs(mean(slow) - 4.9) < 3, "\(slow)")
     #expect(abs(mean(extra) - 5) < 1, "\(extra)")
     #expect(worlds.allSatisfy { share("coverage", $0) == 100 })
   }
-  @Test func `a hedge that is too early asks everybody twice, and a late one helps nobody`() throws {
+  @Test(.long) func `a hedge that is too early asks everybody twice, and a late one helps nobody`() throws {
     #expect(share("extra_load", try searches("hedge 5ms", until: "1s")) > 95)
     #expect(share("slow", try searches("hedge 150ms", until: "2s")) > 50)
   }
 
   // MARK: Missing parts
 
-  @Test func `a short deadline makes each search fast, and leaves out the slow parts`() throws {
+  @Test(.long) func `a short deadline makes each search fast, and leaves out the slow parts`() throws {
     let world = try searches("copies 1", "deadline 50ms")
     #expect(share("slow", world) == 0 && abs(share("coverage", world) - 95) < 2)
   }
 
-  @Test func `without its server the best page is missing, and the user is told`() throws {
+  @Test(.long) func `without its server the best page is missing, and the user is told`() throws {
     let lost = try searches("copies 1", "slow_once_in 0", then: "at 500ms crash n17", until: "2s")
     #expect(hits(lost).first == "four-silences" && hits(lost).count == 5)
     let answers = lost.history.compactMap(\.output?.description)
@@ -105,7 +106,7 @@ import Wording
     #expect(kept.column("on", of: "hits").first == .text("n18") && share("slow", kept) == 0)
   }
 
-  @Test func `who gets no answer counts as a slow search`() throws {
+  @Test(.long) func `who gets no answer counts as a slow search`() throws {
     let world = try searches("slow_once_in 0", then: "at 1s crash rank", until: "3s")
     #expect(share("slow", world) > 30)
     #expect(world.column("searches", of: "latencies").last.map { $0 != .int(0) } == true)
@@ -113,12 +114,12 @@ import Wording
 
   // MARK: The classic mistake
 
-  @Test func `an aggregator that counts answers takes two of the same part for two parts`() throws {
+  @Test(.long) func `an aggregator that counts answers takes two of the same part for two parts`() throws {
     #expect(try searches("hedge 5ms", until: "2s").violations == [])
     let counted = try searches("hedge 5ms", "dedupe off", until: "2s")
     #expect(counted.violations == ScatterGather.invariants.map(\.name))
   }
-  @Test func `random faults find that mistake, and nothing without it`() throws {
+  @Test(.long) func `random faults find that mistake, and nothing without it`() throws {
     let entry = try Catalog.netsplit.entry(named: Self.system)
     func violations(_ settings: [Command], _ seeds: ClosedRange<UInt64>) throws -> [String] {
       let chaos = Chaos(entry, settings: settings)

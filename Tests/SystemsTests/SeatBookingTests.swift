@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -85,11 +86,11 @@ import Wording
     }
   }
 
-  @Test func `no fault that it survives sells a seat twice with compare-and-set`() throws {
+  @Test(.long) func `no fault that it survives sells a seat twice with compare-and-set`() throws {
     #expect(try brokenByChaos("compare_and_set") == [], "netsplit chaos seat-booking --seeds 0...39")
   }
 
-  @Test(arguments: ["check_then_write", "per_region"])
+  @Test(.long, arguments: ["check_then_write", "per_region"])
   func `random faults find both ways to sell a seat twice`(_ mode: String) throws {
     #expect(try brokenByChaos(mode) == [Self.promise], "--set mode=\(mode)")
   }

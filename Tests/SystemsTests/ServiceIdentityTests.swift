@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Testing
 
 /// The rules of `ServiceIdentity`'s header.
@@ -47,7 +48,7 @@ import Testing
     let found = try promisesBroken(in: "service-identity", seeds: 0..<6, kinds: [.clock])
     #expect(found == ["somebody serves each kind of request once all is whole"])
   }
-  @Test(arguments: ["nothing", "caller", "token"])
+  @Test(.long, arguments: ["nothing", "caller", "token"])
   func `chaos steals a card under every weaker check`(_ check: String) throws {
     let found = try promisesBroken(in: "service-identity", with: ["check": .text(check)], seeds: 0..<10)
     #expect(found == ["recs never learns a card number"])

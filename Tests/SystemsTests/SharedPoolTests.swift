@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -29,7 +30,8 @@ import Wording
     let world = try pool("policy fair")
     #expect(worst(world) <= 120 && waiting("films", world) == 0, "\(worst(world))")
   }
-  @Test func `a quota protects as well, but needs more servers, because idle ones help nobody`() throws {
+  @Test(.long)
+  func `a quota protects as well, but needs more servers, because idle ones help nobody`() throws {
     let nine = try pool("policy quota"), fifteen = try pool("policy quota", "servers 15")
     #expect(worst(nine) > 120 && worst(fifteen) <= 120, "\(worst(nine)) \(worst(fifteen))")
   }
@@ -66,11 +68,11 @@ import Wording
         .map { "seed \(seed): \($0.promise)" }
     }
   }
-  @Test func `no fault that it survives breaks a promise`() throws {
+  @Test(.long) func `no fault that it survives breaks a promise`() throws {
     let found = try violations([], seeds: 0..<5)
     #expect(found.isEmpty, "netsplit run shared-pool --seed N --faults N --until 55s: \(found)")
   }
-  @Test func `first come, first served breaks the promise to the shop at noon`() throws {
+  @Test(.long) func `first come, first served breaks the promise to the shop at noon`() throws {
     let found = try violations([.set(parameter: "policy", to: .text("fifo"))], seeds: 0..<1)
     #expect(found == ["seed 0: 99 of 100 customers of the shop wait for less than a second"])
   }

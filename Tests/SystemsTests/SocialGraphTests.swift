@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -80,7 +81,7 @@ import Wording
       try gaps("\nset retry off") == ["the newest post of everybody is in the timelines of all followers"])
   }
 
-  @Test func `no fault that it survives leaves a gap in a timeline`() throws {
+  @Test(.long) func `no fault that it survives leaves a gap in a timeline`() throws {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: Self.system), until: Instant(microseconds: 30_000_000),
       settings: [.set(parameter: "fanout", to: .text("write"))])

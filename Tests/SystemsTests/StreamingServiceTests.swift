@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -64,7 +65,7 @@ import Testing
     let chaos = Chaos(try Catalog.netsplit.entry(named: "streaming-service"), settings: settings)
     return try seeds.compactMap { try chaos.failure(of: $0)?.violation.promise }
   }
-  @Test func `no fault that it survives breaks a promise`() throws {
+  @Test(.long) func `no fault that it survives breaks a promise`() throws {
     #expect(try violations([], seeds: 0..<3) == [], "netsplit chaos streaming-service --seeds 0...2")
   }
 }

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -153,11 +154,12 @@ import Wording
     }
   }
 
-  @Test func `no fault that it survives lets two values be chosen, and every proposer is answered`() throws {
+  @Test(.long)
+  func `no fault that it survives lets two values be chosen, and every proposer is answered`() throws {
     #expect(try brokenByChaos(0..<40) == [], "netsplit chaos synod --seeds 0...39")
   }
 
-  @Test func `random faults find the mistakes`() throws {
+  @Test(.long) func `random faults find the mistakes`() throws {
     let selfish = try brokenByChaos(0..<20, [.set(parameter: "adopt", to: .bool(false))])
     #expect(selfish.contains("at most one value is chosen"), "--set adopt=off")
     let forgetful = try brokenByChaos(0..<40, [.set(parameter: "keeps", to: .text("nothing"))])

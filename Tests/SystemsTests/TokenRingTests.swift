@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -36,17 +37,17 @@ import Wording
     }
   }
 
-  @Test func noFaultThatItSurvivesBreaksAPromise() throws {
+  @Test(.long) func noFaultThatItSurvivesBreaksAPromise() throws {
     let found = try violations()
     #expect(found.isEmpty, "\(found)")
   }
 
-  @Test func withoutTheCheckTwoStationsHoldTheToken() throws {
+  @Test(.long) func withoutTheCheckTwoStationsHoldTheToken() throws {
     let found = try violations(" --set check=off", [.set(parameter: "check", to: .bool(false))])
     #expect(found.contains { $0.promise == "at most one station holds the token" }, "\(found)")
   }
 
-  @Test func aTokenThatIsLostWithItsDiskNeverArrivesAgain() throws {
+  @Test(.long) func aTokenThatIsLostWithItsDiskNeverArrivesAgain() throws {
     let found = try violations(" --kinds wipe", kinds: [.wipe])
     #expect(found.contains { $0.promise == "the token arrives somewhere at least every 5s" }, "\(found)")
   }

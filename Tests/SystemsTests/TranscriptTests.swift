@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -15,9 +16,8 @@ import Wording
   static let systems = ((try? FileManager.default.contentsOfDirectory(atPath: folder.path())) ?? [])
     .filter { $0.hasSuffix(".script") }.map { String($0.dropLast(7)) }.sorted()
 
-  @Test(arguments: systems) func `a script changes a system as it was written down`(
-    _ system: String
-  ) throws {
+  @Test(.long, arguments: systems)
+  func `a script changes a system as it was written down`(_ system: String) throws {
     let run = try Self.run(of: system), transcript = Transcript(of: run).lines
     #expect(transcript.count <= 60, "nobody reads more")
     let file = Self.folder.appending(path: "\(system).txt")

@@ -1,5 +1,5 @@
 import Engine
-import Foundation
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -106,7 +106,7 @@ import Wording
   @Test func theOrderHoldsIfAndOnlyIfTheWaitIsNotSkipped() throws {
     for wait in ["on", "off"] {
       var broken = 0, done = 0
-      for seed in UInt64(1)...(isLong ? 300 : 20) {
+      for seed in UInt64(1)...(isSweep ? 300 : 20) {
         var random = Random(seed: seed, stream: "clock errors")
         let errors = (0..<2).map { _ in random.microseconds(-5_000, through: 5_000) }
         let chains = (1...20).map { "\($0 * 100)ms op c chain \($0 % 2 == 0 ? "x y" : "y x")" }
@@ -126,10 +126,10 @@ import Wording
   }
   private func signed(_ micros: Int64) -> String { "\(micros < 0 ? "-" : "+")\(abs(micros))us" }
 
-  @Test func underRandomFaultsTheOrderHoldsAndEachTransactionIsCommittedOnce() throws {
+  @Test(.long) func underRandomFaultsTheOrderHoldsAndEachTransactionIsCommittedOnce() throws {
     let chaos = try Self.chaos()
     var committed = 0, faults = 0
-    for seed in UInt64(0)..<(isLong ? 1_000 : 12) {
+    for seed in UInt64(0)..<(isSweep ? 1_000 : 12) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let violations = RunVerdict(of: world, demandsProgress: true).violations
       #expect(violations.map(\.sentence) == [] && Self.violations(world) == 0, Self.reproduce(seed))
@@ -156,5 +156,3 @@ import Wording
     }
   }
 }
-
-private let isLong = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != nil

@@ -1,5 +1,5 @@
 import Engine
-import Foundation
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -34,7 +34,7 @@ import Wording
     return numbered.prefix(k + 1) + [.last, .never]
   }
 
-  @Test func noProtocolThatWinsWithoutLossIsSafeFromTheLossOfOneMessage() throws {
+  @Test(.long) func noProtocolThatWinsWithoutLossIsSafeFromTheLossOfOneMessage() throws {
     var winning = 0, harmless: [String] = []
     for k in 0...6 {
       for (one, two) in Self.rules(k).flatMap({ one in Self.rules(k).map { (one, $0) } }) {
@@ -100,7 +100,7 @@ import Wording
 
   @Test func moreCopiesMakeDisagreementRarerByTheShareThatIsLostAndNeverImpossible() throws {
     // With 30 % loss and no acknowledgement g1 attacks alone where all copies are lost: 0.3 to their number.
-    let nights = isSweepOfNights ? 10_000 : 1_000
+    let nights = isSweep ? 10_000 : 1_000
     for (copies, share) in [(1, 0.3), (2, 0.09), (4, 0.0081)] {
       let script =
         "link all 1s loss 30%\nset k 0\nset dawn 2s\nset nights \(nights)\nset copies \(copies)"
@@ -115,5 +115,3 @@ import Wording
     }
   }
 }
-
-private let isSweepOfNights = ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] != nil

@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Systems
 import Testing
@@ -220,7 +221,7 @@ import Wording
     }
   }
 
-  @Test(arguments: ["two_phase", "replicated", "saga"])
+  @Test(.long, arguments: ["two_phase", "replicated", "saga"])
   func `no fault that it survives divides a transfer for good, and nobody waits for ever`(
     _ mode: String
   ) throws {
@@ -229,6 +230,7 @@ import Wording
   }
 
   @Test(
+    .long,
     arguments: [
       (["wait": .bool(false)], "no transfer is committed at one node and aborted at another"),
       (

@@ -1,5 +1,5 @@
 import Engine
-import Foundation
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -113,7 +113,7 @@ import Wording
 
   // MARK: Under random faults
 
-  @Test func underRandomFaultsVectorsSayExactlyWhatTheHistorySays() throws {
+  @Test(.long) func underRandomFaultsVectorsSayExactlyWhatTheHistorySays() throws {
     let chaos = try Self.chaos()
     var writes = 0, siblings = 0
     for seed in UInt64(0)..<sweep(15, 300) {
@@ -167,7 +167,7 @@ import Wording
     }
   }
 
-  @Test func vectorsLoseNothingAndConvergeWhereLamportStampsLoseAWrite() throws {
+  @Test(.long) func vectorsLoseNothingAndConvergeWhereLamportStampsLoseAWrite() throws {
     for rule in VectorKV.Rule.allCases {
       let chaos = try Self.chaos(rule)
       var lost = 0, faults = 0
@@ -185,10 +185,8 @@ import Wording
   }
 }
 
-/// How many seeds a test tries: few in every run, many where `NETSPLIT_SWEEP` is set.
-private func sweep(_ few: UInt64, _ many: UInt64) -> UInt64 {
-  ProcessInfo.processInfo.environment["NETSPLIT_SWEEP"] == nil ? few : many
-}
+/// How many seeds a test tries: few in every run, many in a sweep.
+private func sweep(_ few: UInt64, _ many: UInt64) -> UInt64 { isSweep ? many : few }
 
 /// What each write of a run could know of, kept as plain sets of writes: no vector, no rule of the system.
 private struct CausalHistory {

@@ -1,5 +1,6 @@
 import Engine
 import Foundation
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -38,7 +39,7 @@ import Wording
     if case .percent(let ppm) = world.field(node, "busy") { ppm / 10_000 } else { -1 }
   }
 
-  @Test func `web servers add up until the database is full`() throws {
+  @Test(.long) func `web servers add up until the database is full`() throws {
     let pages = try [1, 2, 4, 8].map { number("pages", try shop("web \($0)")) }
     for (found, expected) in zip(pages, [50, 100, 120, 120]) {
       #expect(abs(found - expected) <= expected / 8, "\(pages)")
@@ -48,7 +49,7 @@ import Wording
     #expect(eight.node("db1")?.inspection?.badge == "FULL" && eight.node("web1")?.inspection?.badge == "")
   }
 
-  @Test func `a cache or a second database takes the load off the first one`() throws {
+  @Test(.long) func `a cache or a second database takes the load off the first one`() throws {
     #expect(number("pages", try shop("web 5", "cache on")) >= 145)
     #expect(number("pages", try shop("web 5", "databases 2")) >= 145)
   }
@@ -66,7 +67,8 @@ import Wording
     #expect(number("pages", try shop("web 1", "workers 4", "cache on")) >= 145)
   }
 
-  @Test func `in turn, a slow server gets as many requests as the others, and its users give up`() throws {
+  @Test(.long)
+  func `in turn, a slow server gets as many requests as the others, and its users give up`() throws {
     let turns = try balanced("policy round_robin", "slow_web 4")
     #expect(number("latency_p99", turns) >= 9_000 && number("latency_p50", turns) < 100)
     for policy in ["two_choices", "least_connections"] {
@@ -76,7 +78,8 @@ import Wording
     }
   }
 
-  @Test func `a dead server does less harm than a slow one, because it fails the health check`() throws {
+  @Test(.long)
+  func `a dead server does less harm than a slow one, because it fails the health check`() throws {
     let dead = try balanced("policy round_robin", "slow_web 4", then: "1s crash web4")
     #expect(number("latency_p99", dead) <= 1_500 && number("pages", dead) >= 105)
     // It gets requests again once it has answered.
@@ -117,12 +120,12 @@ import Wording
       }
     }
   }
-  @Test func `no fault that it survives breaks a promise`() throws {
+  @Test(.long) func `no fault that it survives breaks a promise`() throws {
     let rate = Command.set(parameter: "rate", to: .int(20))
     let found = try violations(" --set rate=20", [rate], seeds: 0..<8)
     #expect(found.isEmpty, "\(found)")
   }
-  @Test func `with a slow server, to give in turn breaks the promise to the users`() throws {
+  @Test(.long) func `with a slow server, to give in turn breaks the promise to the users`() throws {
     let settings: [Command] = [
       .set(parameter: "policy", to: .text("round_robin")), .set(parameter: "slow_web", to: .int(4)),
     ]
@@ -165,10 +168,13 @@ import Wording
   }
 
   /// W = 1 / (mu - lambda) for one worker. For more, Erlang's C formula gives the waiting.
-  @Test(arguments: [
-    (workers: 1, rate: 25, expected: 2.0), (2, 50, 1.3333), (2, 80, 2.7778), (3, 120, 2.0787),
-    (5, 200, 1.5541),
-  ]) func `a server is the queue M/M/c`(_ workers: Int, _ rate: Int, _ expected: Double) throws {
+  @Test(
+    .long,
+    arguments: [
+      (workers: 1, rate: 25, expected: 2.0), (2, 50, 1.3333), (2, 80, 2.7778), (3, 120, 2.0787),
+      (5, 200, 1.5541),
+    ]) func `a server is the queue M/M/c`(_ workers: Int, _ rate: Int, _ expected: Double) throws
+  {
     let runs = try (UInt64(1)...3).map { seed in
       try sojourn("set workers \(workers)", rate: rate, seconds: 24_000 / rate, seed: seed)
     }
@@ -178,13 +184,13 @@ import Wording
 
   /// For very many servers at 80 % load: 5 with one random choice, 1.9474 with two. With 50 servers it is a
   /// little more.
-  @Test func `two random choices give the waiting of the supermarket model`() throws {
+  @Test(.long) func `two random choices give the waiting of the supermarket model`() throws {
     let two = try sojourn("set policy two_choices", web: 50, rate: 2_000, seconds: 10)
     #expect(abs(two - 1.9474) < 0.15, "\(two)")
     let least = try sojourn("set policy least_connections", web: 50, rate: 2_000, seconds: 5)
     #expect(least < two, "\(least)")
   }
-  @Test func `one random choice is as bad as a queue of one's own`() throws {
+  @Test(.long) func `one random choice is as bad as a queue of one's own`() throws {
     let random = try sojourn("set policy random", web: 10, rate: 250, seconds: 60)
     #expect(abs(random - 2) < 0.2, "\(random)")
     // In turn, the requests come to each server more evenly than by chance.

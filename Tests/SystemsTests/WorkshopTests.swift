@@ -1,4 +1,5 @@
 import Engine
+import Sampling
 import Sessions
 import Testing
 import Wording
@@ -35,17 +36,21 @@ import Wording
     return rows.filter { $0[2] == .bool(false) }.map(\.[0].description)
   }
 
-  @Test(arguments: Workshop.Brief.allCases.map(\.rawValue))
+  @Test(.long, arguments: Workshop.Brief.allCases.map(\.rawValue))
   func `each brief has a design, and the designs of the other briefs fail it`(_ brief: String) throws {
     for (owner, design) in Self.designs {
       let broken = try broken(brief, design)
       #expect(broken.isEmpty == (owner == brief), "the design for \(owner) breaks \(broken)")
     }
   }
-  @Test(arguments: [
-    ("servers 1", "answers"), ("balancer off", "answers"), ("replicas 2", "answers"), ("shards 1", "answers"),
-    ("copying async", "data"), ("cache on", "data"), ("queue on", "data"), ("identity off", "trust"),
-  ]) func `one wrong part breaks a promise of the bank`(_ change: String, _ promise: String) throws {
+  @Test(
+    .long,
+    arguments: [
+      ("servers 1", "answers"), ("balancer off", "answers"), ("replicas 2", "answers"),
+      ("shards 1", "answers"),
+      ("copying async", "data"), ("cache on", "data"), ("queue on", "data"), ("identity off", "trust"),
+    ]) func `one wrong part breaks a promise of the bank`(_ change: String, _ promise: String) throws
+  {
     #expect(try broken("bank", "\(Self.bank), \(change)").first == promise)
   }
   @Test func `a cache shows replies before their posts`() throws {
@@ -56,18 +61,18 @@ import Wording
     guard case .time(let delay) = world.column("got", of: "promises")[1] else { throw CancellationError() }
     #expect(delay > .seconds(5))
   }
-  @Test func `a breaker spares most users the wait for stores that are cut off`() throws {
+  @Test(.long) func `a breaker spares most users the wait for stores that are cut off`() throws {
     func waits(_ breaker: String) throws -> Int {
       let run = try #require(try test("bank", "\(Self.bank), breaker \(breaker)") as? Simulation<Workshop>)
       return Workshop.Audit(run.machines).visits.count { $0.end - $0.begin >= 1_000_000 }
     }
     #expect(try waits("on") * 2 < waits("off"))
   }
-  @Test func `the report names the rush beside the cut`() throws {
+  @Test(.long) func `the report names the rush beside the cut`() throws {
     let causes = try test("bank", Self.bank + ", shards 1").column("wanted", of: "report")
     #expect(causes.contains { $0.description.hasSuffix("stores too busy") })
   }
-  @Test func `the monkey strikes ten times, hits every machine, and each comes back`() throws {
+  @Test(.long) func `the monkey strikes ten times, hits every machine, and each comes back`() throws {
     let world = try test("bank", Self.bank)
     let crashes = (world.rows(of: "faults") ?? []).filter {
       $0[0] == .text("crash") && $0[3] == .text("monkey")
@@ -88,12 +93,15 @@ import Wording
     }
   }
 
-  @Test(arguments: [
-    ("identity", Value.bool(true), true), ("copying", .text("async"), false), ("cache", .bool(true), false),
-    ("queue", .bool(true), false),
-  ]) func `under random faults, only quorums without a shortcut keep the balances right`(
-    _ dial: String, _ value: Value, _ isSafe: Bool
-  ) throws {
+  @Test(
+    .long,
+    arguments: [
+      ("identity", Value.bool(true), true), ("copying", .text("async"), false), ("cache", .bool(true), false),
+      ("queue", .bool(true), false),
+    ]) func `under random faults, only quorums without a shortcut keep the balances right`(
+      _ dial: String, _ value: Value, _ isSafe: Bool
+    ) throws
+  {
     let settings = [("servers", .int(2)), ("replicas", .int(3)), (dial, value)].map(Command.set)
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "workshop"), until: Instant(microseconds: 60_000_000),
