@@ -28,9 +28,10 @@ import Testing
 
   @Test func `when all later lessons are done Enter opens the first that is still open`() throws {
     var app = AppFlowTests.Home().app()
-    let last = try #require(app.course.dropLast().last)
-    app.keep([.finish(FinalReview.lastLesson)])
-    try app.open(lesson: last.id)
+    // The lessons of new systems stand behind the one that ends the course.
+    let ids = app.course.map(\.id), end = try #require(ids.firstIndex(of: FinalReview.lastLesson))
+    for id in ids[end...] { app.keep([.finish(id)]) }
+    try app.open(lesson: ids[end - 1])
     #expect(app.play?.following?.request == .openLesson("hello-nodes", step: nil))
   }
 
