@@ -12,6 +12,8 @@ package struct CheckedCondition: Hashable, Sendable {
   let traced: [Traced]
   /// The names of the tables that it reads.
   package let tables: [String]
+  /// The columns that it reads, for each of `tables`.
+  let columns: [Columns]
   /// The names of the runs that it reads with `in_run`.
   package let runs: [String]
   /// Whether it reads other runs, either with `in_run` or through the table `runs`.

@@ -34,7 +34,9 @@ extension ConditionChecker {
   ) throws(Diagnostic) -> Typed {
     guard let links = scope.table(named: "links") else { throw error(place, "this system has no links") }
     let index = try fieldIndex(field, of: links, at: place)
-    return Typed(.linkField(a, b, table: slot("links"), field: index), links.fields[index].type)
+    // The first two columns are the ends of the link.
+    let table = slot("links", reading: [0, 1, index])
+    return Typed(.linkField(a, b, table: table, field: index), links.fields[index].type)
   }
 
   private mutating func isUp(_ node: Term, at place: SourceLocation) throws(Diagnostic) -> Term {
@@ -42,7 +44,7 @@ extension ConditionChecker {
       throw error(place, "this system has no table of nodes")
     }
     let up = try fieldIndex("up", of: nodes, at: place)
-    return .nodeField(node, table: slot("nodes"), name: name, field: up)
+    return .nodeField(node, table: slot("nodes", reading: [name, up]), name: name, field: up)
   }
 
   private mutating func node(_ argument: Expression, of name: String) throws(Diagnostic) -> Term {
@@ -65,7 +67,7 @@ extension ConditionChecker {
         throw error(
           argument.place, "\"\(name)\" compares vector stamps, and a row of \(frame.table.name) has none")
       }
-      return .field(level: frame.level + (frame.names.firstIndex(of: row) ?? 0), index: index)
+      return field(index, of: frame, row: row)
     }
     let value = try check(argument, expecting: .clock)
     guard value.type == .clock else {

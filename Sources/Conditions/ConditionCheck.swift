@@ -44,7 +44,7 @@ package struct ConditionChecker {
   var tracing: String?
   var frames: [Frame] = []
   var traced: [Traced] = []
-  var tables: [String] = []
+  var tables: [String] = [], columns: [Columns] = []
   var runs: [String] = []
   var asksRuns = false
   var readsEvidence = false, comparesEvents = false
@@ -60,7 +60,7 @@ package struct ConditionChecker {
     }
     return CheckedCondition(
       text: expression.text, place: expression.place, type: root.type, root: root.term, traced: traced,
-      tables: tables, runs: runs, asksRuns: asksRuns, comparesEvents: comparesEvents,
+      tables: tables, columns: columns, runs: runs, asksRuns: asksRuns, comparesEvents: comparesEvents,
       readsEvidence: readsEvidence)
   }
 

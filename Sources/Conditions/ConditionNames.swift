@@ -51,9 +51,10 @@ extension ConditionChecker {
     }
     guard let first = found.first else { throw unknown(name, at: place, expecting: expected) }
     guard found.count == 1 else { throw ambiguous(name, found, at: place) }
-    if case .field(let level, _) = first.meaning.term,
-      let frame = frames.first(where: { $0.level == level }), frame.isPair
+    if case .field(let level, let index) = first.meaning.term,
+      let frame = frames.first(where: { $0.level == level })
     {
+      guard frame.isPair else { return Typed(field(index, of: frame), first.meaning.type) }
       let (a, b) = (frame.names[0], frame.names[1])
       throw error(place, "\"\(name)\" of which row? write \(a).\(name) or \(b).\(name)")
     }
@@ -108,8 +109,7 @@ extension ConditionChecker {
     guard arguments == nil else { throw error(place, "no field takes arguments; write .\(name)") }
     if case .name(let row, nil) = base.form, let frame = frames.last(where: { $0.names.contains(row) }) {
       let index = try fieldIndex(name, of: frame.table, at: place)
-      let level = frame.level + (frame.names.firstIndex(of: row) ?? 0)
-      return Typed(.field(level: level, index: index), frame.table.fields[index].type)
+      return Typed(field(index, of: frame, row: row), frame.table.fields[index].type)
     }
     if case .name("link", let ends?) = base.form { return try link(ends, name, base.place, at: place) }
     let value = try check(base, expecting: .node)
@@ -125,7 +125,8 @@ extension ConditionChecker {
       throw error(base.place, "\(client) is a client; only nodes have fields")
     }
     let index = try fieldIndex(name, of: nodes, at: place)
-    let term = Term.nodeField(value.term, table: slot("nodes"), name: key, field: index)
+    let term = Term.nodeField(
+      value.term, table: slot("nodes", reading: [key, index]), name: key, field: index)
     return Typed(term, nodes.fields[index].type)
   }
 
@@ -137,11 +138,21 @@ extension ConditionChecker {
     throw error(place, "\(table.name) has no field \"\(name)\"\(near)")
   }
 
-  /// Returns the index of a table in `tables`. A new table is appended.
-  mutating func slot(_ table: String) -> Int {
-    if let index = tables.firstIndex(of: table) { return index }
-    tables.append(table)
-    return tables.count - 1
+  /// Returns the term for a field of a query's row. `row` is the name of the row, if it has one.
+  mutating func field(_ index: Int, of frame: Frame, row: String? = nil) -> Term {
+    _ = slot(frame.table.name, reading: [index])
+    return .field(level: frame.level + (row.flatMap(frame.names.firstIndex) ?? 0), index: index)
+  }
+
+  /// Notes that the condition reads some columns of a table, and returns the table's index in `tables`.
+  mutating func slot(_ table: String, reading read: [Int]) -> Int {
+    let index = tables.firstIndex(of: table) ?? tables.count
+    if index == tables.count {
+      tables.append(table)
+      columns.append(.none)
+    }
+    for column in read { columns[index].insert(column) }
+    return index
   }
 
   // MARK: functions
@@ -267,7 +278,8 @@ extension ConditionChecker {
       return false
     }
     let rows = Rows(
-      table: slot(table.name), isPair: over.names.count == 2, level: level, filter: filter, status: status)
+      table: slot(table.name, reading: status.map { [$0] } ?? []), isPair: over.names.count == 2,
+      level: level, filter: filter, status: status)
     return (rows, inner)
   }
 

@@ -186,7 +186,8 @@ struct Reading {
     let name = condition.tables[index]
     let found =
       ConditionScope.isAboutLearner(name)
-      ? evidence.claims.filter { $0.claim.table == name }.map(\.row) : world.rows(of: name) ?? []
+      ? evidence.claims.filter { $0.claim.table == name }.map(\.row)
+      : world.rows(of: name, columns: condition.columns[index]) ?? []
     tables[index] = found
     return found
   }

@@ -49,8 +49,8 @@ struct WatchedWorld: World {
   func traceEvent(_ index: Int) -> TraceEvent { counted(1, inner.traceEvent(index)) }
   func operation(_ number: Int) -> Engine.Operation { counted(1, inner.operation(number)) }
   var history: [Engine.Operation] { counted(inner.operationCount, inner.history) }
-  func rows(of table: String) -> [[Value]]? {
-    let rows = inner.rows(of: table)
+  func rows(of table: String, columns: Columns) -> [[Value]]? {
+    let rows = inner.rows(of: table, columns: columns)
     return counted(rows?.count ?? 0, rows)
   }
   var digest: UInt64 { counted(inner.traceCount, inner.digest) }

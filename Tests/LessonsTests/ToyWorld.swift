@@ -73,7 +73,10 @@ struct ToyWorld: World {
   func initial(of key: String) -> Value { .none }
   var violations: [String] { [] }
   var unmetEventualInvariants: [String] { [] }
-  func rows(of table: String) -> [[Value]]? { tables[table] }
+  /// Leaves out all that it may, so that tests notice a column that a condition reads without asking for it.
+  func rows(of table: String, columns: Columns) -> [[Value]]? {
+    tables[table]?.map { row in row.indices.map { columns.contains($0) ? row[$0] : .none } }
+  }
   func global(_ name: String) -> Value? { globals[name] }
   var digest: UInt64 { 0 }
   mutating func step() -> Bool { false }

@@ -76,6 +76,10 @@ enum CoreTables {
       TableSchema("faults", "every command but operations and settings", fault),
     ]
   }
+  static let count = all(nodeFields: [], requests: []).count
+  /// The columns that cost more than all others of their table together.
+  static let target = fault.firstIndex { $0.name == "target" } ?? 0
+  static let survives = operation(kinds: []).firstIndex { $0.name == "survives" } ?? 0
   static let globals: [FieldSchema] = [
     FieldSchema("now", .time, "the present instant"),
     FieldSchema("seed", .int, "the seed of the run"),
@@ -91,6 +95,15 @@ extension Schema {
       !CoreTables.globals.contains(global) && !parameters.contains { $0.name == global.name }
     }
   }
+  /// The place of a name among the system's metrics, which its parameters follow.
+  func indexOfOwnGlobal(_ name: String) -> Int? {
+    globals.dropFirst(CoreTables.globals.count).firstIndex { $0.name == name }
+      .map { $0 - CoreTables.globals.count }
+  }
+  /// The place of a name among the tables that the system adds.
+  func indexOfOwnTable(_ name: String) -> Int? {
+    tables.dropFirst(CoreTables.count).firstIndex { $0.name == name }.map { $0 - CoreTables.count }
+  }
 }
 
 extension Core {
@@ -99,15 +112,17 @@ extension Core {
   /// - Parameters:
   ///   - world: the simulation that this core belongs to.
   ///   - held: returns the writes that the system would serve.
-  func rows(of table: String, in world: some World, held: () -> SurvivingWrites) -> [[Value]]? {
+  func rows(
+    of table: String, _ columns: Columns, in world: some World, held: () -> SurvivingWrites
+  ) -> [[Value]]? {
     switch table {
     case "messages": world.flights.map(row(of:))
     case "links": linkRows
-    case "ops": operationRows(held)
+    case "ops": operationRows(lost: columns.contains(CoreTables.survives) ? lostWrites(held) : [])
     case "lost_acked": lostWrites(held).map { row(of: operations[$0], survives: false) }
     case "stale_reads": index.stale.map { row(of: operations[Int($0)], isStale: true) }
     case "events": eventRows(of: world)
-    case "faults": faultRows
+    case "faults": faultRows(columns)
     default: nil
     }
   }
@@ -127,16 +142,45 @@ extension Core {
 
   private func name(_ id: NodeID) -> Value { .text(setup.roster.name(id)) }
 
-  /// The row of a node in the table `nodes`. Goals read it after every event, so it is made without a whole
-  /// `NodeView`.
-  func row(ofNode index: Int, fields: [Value]) -> [Value] {
-    let condition = nodes[index].condition, clock = clocks[index]
-    let kernel: [Value] = [
-      name(NodeID(index)), .bool(condition != .down), .bool(condition == .frozen), .bool(condition == .down),
-      .time(clock.reading(at: now) - .zero), .time(clock.error(at: now)), .int(Int(stamps.lamport[index])),
-      .clock(stamps.vector(of: index)),
-    ]
-    return kernel + fields.map { $0.named(in: setup.roster) }
+  /// The rows of the table `nodes`.
+  ///
+  /// - Parameter field: returns the value of one of the system's own fields.
+  func nodeRows(_ columns: Columns, field: (_ node: Int, _ field: Int) -> Value) -> [[Value]] {
+    let own = CoreTables.node.count, empty = [Value](repeating: .none, count: own + schema.nodeFields.count)
+    return (0..<nodeCount).map { node in
+      var row = empty
+      for column in row.indices where columns.contains(column) {
+        row[column] =
+          column < own ? value(column, of: node) : field(node, column - own).named(in: setup.roster)
+      }
+      return row
+    }
+  }
+  /// The value of a node in a column of `CoreTables.node`.
+  private func value(_ column: Int, of node: Int) -> Value {
+    switch column {
+    case 0: name(NodeID(node))
+    case 1: .bool(nodes[node].condition != .down)
+    case 2: .bool(nodes[node].condition == .frozen)
+    case 3: .bool(nodes[node].condition == .down)
+    case 4: .time(clocks[node].reading(at: now) - .zero)
+    case 5: .time(clocks[node].error(at: now))
+    case 6: .int(Int(stamps.lamport[node]))
+    default: .clock(stamps.vector(of: node))
+    }
+  }
+
+  /// The rows with the names of nodes in place of their ids.
+  func named(_ rows: consuming [[Value]]) -> [[Value]] {
+    for row in rows.indices {
+      for column in rows[row].indices {
+        switch rows[row][column] {
+        case .node, .list, .table: rows[row][column] = rows[row][column].named(in: setup.roster)
+        default: break
+        }
+      }
+    }
+    return rows
   }
 
   private func row(of view: MessageView) -> [Value] {
@@ -163,8 +207,8 @@ extension Core {
     }
   }
 
-  private func operationRows(_ held: () -> SurvivingWrites) -> [[Value]] {
-    var lost = lostWrites(held)[...]
+  private func operationRows(lost: [Int]) -> [[Value]] {
+    var lost = lost[...]
     return operations.map { operation in
       let isLost = lost.first == operation.number
       if isLost { lost.removeFirst() }
@@ -198,16 +242,16 @@ extension Core {
     return log.rows
   }
 
-  private var faultRows: [[Value]] {
-    let text = CommandText(roster: setup.roster)
+  private func faultRows(_ columns: Columns) -> [[Value]] {
+    let text = CommandText(roster: setup.roster), hasTarget = columns.contains(CoreTables.target)
     return trace.landmarks.compactMap { index in
       let record = trace.records[Int(index)]
       guard record.kind == .command, case .fault = trace.commands[Int(record.content)] else { return nil }
       let command = trace.commands[Int(record.content)]
       let origin = Origin(rawValue: record.detail) ?? .script
       return [
-        .text(command.name), .text(text.arguments(of: command)), .time(.microseconds(record.time)),
-        .text(origin.word),
+        .text(command.name), hasTarget ? .text(text.arguments(of: command)) : .none,
+        .time(.microseconds(record.time)), .text(origin.word),
       ]
     }
   }

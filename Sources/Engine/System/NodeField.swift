@@ -39,10 +39,4 @@ extension Node {
       return Inspection(badge: badge.text, tone: badge.tone, isSpare: badge.isSpare, fields: fields)
     }
   }
-  /// The values alone, which is all that conditions read after each event.
-  var fieldValues: [Value] {
-    var values: [Value] = []
-    for field in Self.fields { values.append(field.value(self)) }
-    return values
-  }
 }

@@ -5,7 +5,7 @@ public struct NodeMemory: Sendable {
 
 extension Simulation {
   public func memory(of id: NodeID) -> NodeMemory? {
-    id.index < core.nodeCount ? NodeMemory(kept: processes[id.index].node) : nil
+    id.index < core.nodeCount ? NodeMemory(kept: processes[id.index]) : nil
   }
 
   /// Whether the memory of a node is certainly unchanged; false means that it may have changed.
@@ -15,13 +15,13 @@ extension Simulation {
   public func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool {
     guard let kept = memory.kept as? N, id.index < core.nodeCount else { return false }
     return withUnsafeBytes(of: kept) { old in
-      withUnsafeBytes(of: processes[id.index].node) { new in old.elementsEqual(new) }
+      withUnsafeBytes(of: processes[id.index]) { new in old.elementsEqual(new) }
     }
   }
 
   /// The fields of a node's disk. If the disk is not `Readable`, they are its stored properties.
   public func disk(of id: NodeID) -> [Field] {
-    guard id.index < core.nodeCount, let disk = processes[id.index].disk else { return [] }
+    guard id.index < core.nodeCount, let disk = disks[id.index].content else { return [] }
     if let disk = disk as? any Readable {
       return disk.fields.map { Field(name: $0.name, value: $0.value.named(in: setup.roster)) }
     }

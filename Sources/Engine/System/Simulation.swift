@@ -8,7 +8,9 @@ public struct Simulation<S: System>: Sendable {
   var core: Core
   /// The system with the current values of its parameters.
   public internal(set) var system: S
-  var processes: UniqueBuffer<Process<N>>
+  /// After a crash, a node keeps the state that it had before the crash.
+  var processes: UniqueBuffer<N>
+  var disks: UniqueBuffer<SavedDisk<N>>
   /// The messages between nodes, at the index `SentMessage.content`.
   var messages = ChunkedArray<N.Message>()
   /// The timers of each node, with the same indexes as `NodeSlot.timers`.
@@ -39,7 +41,8 @@ public struct Simulation<S: System>: Sendable {
     invariants = S.invariants
     io = Effects(random: Random(seed: setup.seed, stream: ""))
     self.execution = execution
-    processes = UniqueBuffer(nodes.map { Process(system.boot($0, nodes: nodes, .first)) })
+    processes = UniqueBuffer(nodes.map { system.boot($0, nodes: nodes, .first) })
+    disks = UniqueBuffer(repeating: SavedDisk(), count: nodes.count)
     timers = UniqueBuffer(nodes.map { _ in [] })
     readSettings()
     for id in nodes { noteEpoch(of: id.index) }
@@ -71,6 +74,7 @@ public struct Simulation<S: System>: Sendable {
   /// Prepares the system's own parts for changes, as `Core.makeUnique` prepares the core.
   private mutating func makeUnique() {
     processes.makeUnique()
+    disks.makeUnique()
     messages.makeUnique()
     timers.makeUnique()
     io.makeUnique()
@@ -87,9 +91,9 @@ public struct Simulation<S: System>: Sendable {
     prepare(node)
     if handlerCall.event == .receive {
       io.waitedMicroseconds = core.waited
-      processes[node].node.receive(messages[handlerCall.content], from: NodeID(handlerCall.sender), &io)
+      processes[node].receive(messages[handlerCall.content], from: NodeID(handlerCall.sender), &io)
     } else {
-      processes[node].node.wake(timers[node][handlerCall.content], &io)
+      processes[node].wake(timers[node][handlerCall.content], &io)
     }
     finish(node)
   }
@@ -103,7 +107,7 @@ public struct Simulation<S: System>: Sendable {
     case .boot: return boot(NodeID(node))
     case .start:
       prepare(node)
-      processes[node].node.start(&io)
+      processes[node].start(&io)
     case .serve:
       guard case .request(let words, let call) = core.trace.calls[handlerCall.content] else { return }
       serve(words, call, by: node)
@@ -111,13 +115,13 @@ public struct Simulation<S: System>: Sendable {
       switch contents.damaged(handlerCall.content) {
       case .message(let message):
         prepare(node)
-        processes[node].node.receive(message, from: NodeID(handlerCall.sender), &io)
+        processes[node].receive(message, from: NodeID(handlerCall.sender), &io)
       case .request(let words, let call): serve(words, call, by: node)
       case .reply(let reply, let call): return core.close(call, with: reply)
       }
     case .measure:
       return core.checkMemory(
-        nodes: processes.indices.map { processes[$0] }, contents: messages.estimatedBytes)
+        nodes: processes.indices.map { (processes[$0], disks[$0]) }, contents: messages.estimatedBytes)
     case .none, .end, .receive, .wake: return
     }
     finish(node)
@@ -128,7 +132,7 @@ public struct Simulation<S: System>: Sendable {
       preconditionFailure("a damaged request is still one of the system's requests")
     }
     prepare(node)
-    processes[node].node.serve(request, call: call, &io)
+    processes[node].serve(request, call: call, &io)
   }
 
   /// Prepares `io` for a handler of the node.
@@ -144,7 +148,7 @@ public struct Simulation<S: System>: Sendable {
   @inline(__always)
   private mutating func finish(_ node: Int) {
     core.nodes[node].random = io.random
-    processes[node].keepDisk()
+    disks[node].save(processes[node].disk)
     noteEpoch(of: node)
     var next = 0
     while next < io.count {
@@ -186,7 +190,7 @@ public struct Simulation<S: System>: Sendable {
   /// Records the latest epoch that a node knows, if no node has known it before.
   @inline(__always)
   private mutating func noteEpoch(of node: Int) {
-    guard let known = system.epoch(of: processes[node].node), known > latestEpoch else { return }
+    guard let known = system.epoch(of: processes[node]), known > latestEpoch else { return }
     latestEpoch = known
     core.trace.epochs.append(EpochChange(instant: core.now, epoch: known))
   }
@@ -198,15 +202,16 @@ public struct Simulation<S: System>: Sendable {
     var running: [N] = []
     running.reserveCapacity(core.nodeCount)
     for node in 0..<core.nodeCount where core.nodes[node].condition != .down {
-      running.append(processes[node].node)
+      running.append(processes[node])
     }
     return running
   }
 
   @inline(never)
   private mutating func checkInvariants() {
-    let running = running
+    var running = processes.takeOut { [nodes = core.nodes] in nodes[$0].condition != .down }
     core.checkInvariants { [invariants] in invariants[$0].holds(running) }
+    processes.putBack(&running) { [nodes = core.nodes] in nodes[$0].condition != .down }
   }
 
   // MARK: Commands
@@ -274,7 +279,7 @@ public struct Simulation<S: System>: Sendable {
       try core.carryOut(fault)
       switch fault {
       case .crash(let id, let kind) where id.index < core.nodeCount:
-        processes[id.index].crash(kind, S.tornWrite)
+        disks[id.index].crash(kind, S.tornWrite)
       case .restart(let id) where id.index < core.nodeCount: boot(id)
       default: break
       }
@@ -288,9 +293,9 @@ public struct Simulation<S: System>: Sendable {
     let nodes = Self.nodes(of: setup)
     for id in nodes {
       if core.nodes[id.index].hasStarted {
-        system.adjust(&processes[id.index].node)
+        system.adjust(&processes[id.index])
       } else {
-        processes[id.index].node = system.boot(id, nodes: nodes, .first)
+        processes[id.index] = system.boot(id, nodes: nodes, .first)
       }
     }
   }
@@ -303,36 +308,33 @@ public struct Simulation<S: System>: Sendable {
   private mutating func boot(_ id: NodeID) {
     // A node that crashed before its first start has no disk yet, so this is its first boot.
     let power =
-      processes[id.index].disk.map(PowerOn.restart) ?? (core.nodes[id.index].isWiped ? .wiped : .first)
+      disks[id.index].content.map(PowerOn.restart) ?? (core.nodes[id.index].isWiped ? .wiped : .first)
     var node = system.boot(id, nodes: Self.nodes(of: setup), power)
-    node.keepMeasures(of: processes[id.index].node)
-    processes[id.index].node = node
+    node.keepMeasures(of: processes[id.index])
+    processes[id.index] = node
   }
 }
 
-/// A node with its disk. After a crash, `node` keeps the state that it had before the crash.
-struct Process<N: Node>: Sendable {
-  var node: N
-  /// The saved disk; nil before the first handler has ended, and after a crash that wiped the disk.
-  private(set) var disk: N.Disk?
-  /// The disk as it was before the last handler.
+/// The disk of a node, as the engine has saved it.
+struct SavedDisk<N: Node>: Sendable {
+  /// nil before the first handler has ended, and after a crash that wiped the disk.
+  private(set) var content: N.Disk?
+  /// The content as it was before the last handler.
   private var unsynced: N.Disk?
-
-  init(_ node: N) { self.node = node }
 
   /// Saves the disk after a handler has ended.
   @inline(__always)
-  mutating func keepDisk() {
-    unsynced = disk
-    disk = node.disk
+  mutating func save(_ disk: N.Disk) {
+    unsynced = content
+    content = disk
   }
 
   mutating func crash(_ kind: CrashKind, _ tornWrite: TornWrite<N>?) {
     switch kind {
     case .plain: break
-    case .wipe: disk = nil
-    case .unsynced: disk = unsynced
-    case .torn: if let tornWrite, let disk { self.disk = tornWrite(disk, unsynced) }
+    case .wipe: content = nil
+    case .unsynced: content = unsynced
+    case .torn: if let tornWrite, let content { self.content = tornWrite(content, unsynced) }
     }
   }
 }

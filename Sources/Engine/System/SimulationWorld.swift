@@ -30,7 +30,7 @@ extension Simulation: World {
 
   public var nodes: [NodeView] { setup.roster.ids.map(node) }
   public func node(_ id: NodeID) -> NodeView {
-    core.view(of: id, id.index < core.nodeCount ? processes[id.index].node.inspection : nil, timers(of: id))
+    core.view(of: id, id.index < core.nodeCount ? processes[id.index].inspection : nil, timers(of: id))
   }
   public func condition(of id: NodeID) -> Condition { core.condition(of: id.index) }
   public func lamport(of id: NodeID) -> Int { Int(core.stamps.lamport[id.index]) }
@@ -95,22 +95,22 @@ extension Simulation: World {
   public var parameters: [ParameterSchema] {
     S.parameters.map { $0.schema(of: system) } + (isManual ? [core.scheduling] : [])
   }
-  public func rows(of table: String) -> [[Value]]? {
+  public func rows(of table: String, columns: Columns) -> [[Value]]? {
     if table == "nodes" {
-      return (0..<core.nodeCount).map { core.row(ofNode: $0, fields: processes[$0].node.fieldValues) }
+      return core.nodeRows(columns) { node, field in N.fields[field].value(processes[node]) }
     }
-    if let rows = core.rows(of: table, in: self, held: { system.survivingWrites(in: replicas) }) {
+    if let rows = core.rows(of: table, columns, in: self, held: { system.survivingWrites(in: replicas) }) {
       return rows
     }
-    let rows = S.tables.first { $0.schema.name == table }?.rows(self)
-    return rows?.map { row in row.map { $0.named(in: setup.roster) } }
+    guard let index = schema.indexOfOwnTable(table) else { return nil }
+    return core.named(S.tables[index].rows(self))
   }
   public func global(_ name: String) -> Value? {
     if let value = core.global(name) { return value }
-    if let figure = S.metrics.first(where: { $0.schema.name == name }) {
-      return figure.value(self).named(in: setup.roster)
-    }
-    return S.parameters.first { $0.name == name }?.read(system)
+    guard let index = schema.indexOfOwnGlobal(name) else { return nil }
+    let metrics = S.metrics
+    if index < metrics.count { return metrics[index].value(self).named(in: setup.roster) }
+    return S.parameters[index - metrics.count].read(system)
   }
   public func series(_ name: String) -> [Int] {
     S.series.first { $0.schema.name == name }?.values(self) ?? []
@@ -123,14 +123,14 @@ extension Simulation {
   public var replicas: [Replica<N>] {
     processes.indices.map { node in
       Replica(
-        id: NodeID(node), process: core.nodes[node].condition == .down ? nil : processes[node].node,
-        disk: processes[node].disk)
+        id: NodeID(node), process: core.nodes[node].condition == .down ? nil : processes[node],
+        disk: disks[node].content)
     }
   }
   /// The process at a node. If the node is down, this is the process as it was before the crash, because
   /// measurements must not end with a crash.
   public func process(lastAt node: NodeID) -> N? {
-    node.index < core.nodeCount ? processes[node.index].node : nil
+    node.index < core.nodeCount ? processes[node.index] : nil
   }
   /// When the messages arrived that wait at a node because it is frozen or busy, in the order of arrival.
   public func arrivals(waitingAt node: NodeID) -> [Instant] {

@@ -74,6 +74,28 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
     (base + place).update(from: other.base + start, count: count)
   }
 
+  /// Moves the elements at some indexes into an array. The list must not be used until `putBack` has them.
+  ///
+  /// A copy would count each reference in each element twice. For the nodes that invariants read after every
+  /// event, that took two thirds of the time of the check.
+  @inline(__always)
+  mutating func takeOut(where isTaken: (Int) -> Bool) -> [Element] {
+    assertUnique()
+    return Array(unsafeUninitializedCapacity: count) { [base, count] array, taken in
+      for index in 0..<count where isTaken(index) {
+        (array.baseAddress.unsafelyUnwrapped + taken).moveInitialize(from: base + index, count: 1)
+        taken += 1
+      }
+    }
+  }
+  /// Moves the elements back. `isTaken` must name the same indexes as it did for `takeOut`.
+  @inline(__always)
+  mutating func putBack(_ array: inout [Element], where isTaken: (Int) -> Bool) {
+    for index in (0..<count).reversed() where isTaken(index) {
+      (base + index).initialize(to: array.removeLast())
+    }
+  }
+
   /// Copies the elements if another list shares them.
   @inline(__always)
   mutating func makeUnique() {

@@ -78,7 +78,8 @@ public protocol World: Sendable {
   /// The size of the trace in bytes, without the objects that its elements refer to.
   var traceBytes: Int { get }
   /// The rows of a table of the schema, with the values in the order of its fields; nil for an unknown table.
-  func rows(of table: String) -> [[Value]]?
+  /// Only the values in `columns` have to be right.
+  func rows(of table: String, columns: Columns) -> [[Value]]?
   /// The value of a global of the schema; nil for an unknown one.
   func global(_ name: String) -> Value?
   /// The values of a series of the schema, one for each second that is over.
