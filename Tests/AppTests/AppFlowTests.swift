@@ -17,12 +17,15 @@ import Testing
     let folder = NSTemporaryDirectory() + "netsplit-app-\(UUID().uuidString)"
     deinit { try? FileManager.default.removeItem(atPath: folder) }
 
-    func app(systems: Catalog = .netsplit) -> App {
-      let lessons = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        .deletingLastPathComponent().appending(path: "lessons").path
-      let shelf = LessonShelf(
-        LessonPlaces(folder: lessons, environment: [:], workingFolder: folder), systems: systems)
-      return App(files: files, shelf: shelf, theme: Theme())
+    func app(systems: Catalog? = nil) -> App {
+      App(files: files, shelf: systems.map(Self.shelf) ?? Self.course, theme: Theme())
+    }
+    private static let course = shelf(.netsplit)
+    private static func shelf(_ systems: Catalog) -> LessonShelf {
+      let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+        .deletingLastPathComponent().path
+      return LessonShelf(
+        LessonPlaces(folder: root + "/lessons", environment: [:], workingFolder: root), systems: systems)
     }
     var files: PersonalFiles { PersonalFiles(environment: ["HOME": folder, "XDG_STATE_HOME": folder]) }
   }

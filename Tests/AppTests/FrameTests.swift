@@ -11,7 +11,7 @@ import Testing
 @Suite struct FrameTests {
   private static let size = Size(120, 36)
 
-  @Test(.long, arguments: 1...3, [size, Size(200, 60)])
+  @Test(.long, arguments: 1...(isSweep ? 3 : 1), [size, Size(200, 60)])
   func `a frame that keeps what it can shows what one drawn afresh does`(
     _ seed: UInt64, _ size: Size
   ) throws {

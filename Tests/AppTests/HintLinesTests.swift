@@ -61,7 +61,9 @@ import Testing
   private func go(_ wrong: Try, in play: inout Play) {
     guard wrong != .none, play.lesson?.hasOwnRun == true else { return }
     if wrong == .crashed { _ = play.run(line: "crash \(play.roster.nodes[0])") }
-    for _ in 0..<(wrong == .late ? 2 : Self.patience) {
+    // A busy system has lost its way long before the minute is over.
+    let mostEvents = isSweep ? .max : play.world.eventCount + 2_000
+    for _ in 0..<(wrong == .late ? 2 : Self.patience) where play.world.eventCount < mostEvents {
       _ = play.run(line: "seek +1s")
       play.finishWork()
     }

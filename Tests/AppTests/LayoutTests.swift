@@ -11,7 +11,8 @@ import Testing
     ]
     let cases = sets.map { ($0, PanelID.diagram) } + sets.map { ($0.union([.chart]), .chart) }
     for width in 0...250 {
-      for height in 0...80 {
+      // Outside of a sweep each width gets every third height, and its neighbours get the others.
+      for height in 0...80 where isSweep || (width + height) % 3 == 0 {
         for (open, picture) in cases {
           let layout = Layout(Size(width, height), open: open, picture: picture)
           let screen = Rect(layout.size)

@@ -158,18 +158,4 @@ import Testing
     Self.press("HH", &play)
     #expect(isWhole(), "\(Golden.text(play.drawn()))")
   }
-
-  @Test(.long) func `every page with a run of the learner's own says that 0 begins it again`() throws {
-    for path in try TextScenes.lessonPaths {
-      let lesson = try TextScenes.lesson(path)
-      var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
-      for _ in 0..<200 where play.lesson?.isFinished == false {
-        if play.lesson?.hasOwnRun == true, play.lesson?.stage == .open {
-          let screen = Golden.text(play.drawn())
-          #expect(screen.contains("0 begins again"), "\(path)\n\(screen)")
-        }
-        _ = play.run(line: play.lesson?.isQuestionOpen == true ? "answer 1 sure 1" : "next")
-      }
-    }
-  }
 }

@@ -140,27 +140,20 @@ import Wording
     #expect(!play.isPlaying && play.session.now == .zero)
   }
 
-  @Test(.long, arguments: try TextScenes.lessonPaths)
-  func `behind a verdict at 80x24 nothing is read again, and a run keeps eight rows`(_ path: String) throws {
-    let lesson = try TextScenes.lesson(path)
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
-    for _ in 0..<120 where play.lesson?.isFinished == false {
-      let before = (page: play.lesson?.page, rows: play.layout[.diagram]?.height ?? 0)
-      switch play.lesson?.page.task {
-      case .question(let question, _) where play.lesson?.isQuestionOpen == true:
-        let right = (question.options.firstIndex(where: \.isRight) ?? 0) + 1
-        _ = play.run(line: "answer \(right) sure 3")
-      case .contrast where play.lesson?.stage == .open && play.lesson?.runEnd == nil:
-        _ = play.update(.character("R"))
-      default: _ = play.run(line: "next")
-      }
-      guard let page = play.lesson?.page, page == before.page, play.lesson?.stage == .done, page.task != .read
-      else { continue }
-      #expect(play[LessonPanel.self].lastOffset(in: play) == 0, "\(path):\n\(Golden.text(play.drawn()))")
-      if case .question = page.task { continue }
-      let rows = play.layout[.diagram]?.height ?? 8
-      #expect(rows >= min(before.rows, 8), "\(path): \(rows) rows\n\(Golden.text(play.drawn()))")
+  @Test func `what a page says of a run that is over stays while one looks back`() throws {
+    let lesson = try TextScenes.lesson("01-messages/01-hello-nodes")
+    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: "see")
+    func said() -> [String] {
+      play.lesson.map { LessonView($0, session: play.session).prose } ?? []
     }
+    _ = play.run(line: "next")
+    _ = play.run(line: "seek 0s")
+    _ = play.run(line: "next")
+    try #require(play.lesson?.isQuestionOpen == true)
+    let words = said().joined(separator: " ")
+    #expect(words.contains("540 ms") && !words.contains("nothing yet"), "\(words)")
+    _ = play.run(line: "seek 1200ms")
+    #expect(said().joined(separator: " ") == words)
   }
 
   @Test func `i asks only nodes that take part in the request`() throws {

@@ -26,18 +26,30 @@ import Testing
 
   @Test func `there are lessons to take`() { #expect(Self.ids.count >= 3) }
 
-  @Test(.long, arguments: ids) func `a lesson is taken to its end`(_ id: String) throws {
+  /// All lessons are taken at the narrowest width, where a line is most likely not to fit.
+  @Test(
+    .long, arguments: ids.map { ($0, 20) } + ids.prefix(isSweep ? .max : 3).flatMap { [($0, 40), ($0, 72)] })
+  func `a lesson is taken to its end, in lines of ASCII that fit and move no cursor`(
+    _ id: String, _ width: Int
+  ) throws {
     let home = Home()
-    let learner = try Self.learner(home, id)
+    var app = home.app()
+    app.use(Theme(.mono, glyphs: .ascii))
+    try app.open(lesson: id)
+    let learner = PlainLearner(app, width: width)
     #expect(learner.takeLesson(), "\(learner.transcript.joined(separator: "\n"))")
+    for line in learner.transcript where !line.hasPrefix("> ") {
+      let isPrintable = line.utf8.allSatisfy { $0 >= 32 && $0 < 127 }
+      if !isPrintable || line.utf8.count > width || line.hasSuffix(" ") { Issue.record("\"\(line)\"") }
+    }
     let run = try #require(learner.run)
     #expect(run.answers.allSatisfy(\.isRight) && !run.answers.isEmpty)
     let goals = run.lesson.steps.flatMap(Page.pages).compactMap { page -> String? in
       if case .goal(let goal, isStretch: false) = page.task { goal.id } else { nil }
     }
     #expect(Set(goals).isSubset(of: run.reachedGoals), "\(goals) \(run.reachedGoals)")
-    let title = run.lesson.header.title
-    #expect(learner.transcript.suffix(8).contains { $0.hasPrefix("Lesson done: \(title.prefix(20))") })
+    let ending = learner.transcript.reversed().prefix { !$0.hasPrefix("> ") }.reversed()
+    #expect(ending.joined(separator: " ").contains("Lesson done: \(run.lesson.header.title.prefix(6))"))
     #expect(home.files.progressFile.read().progress.state(of: id) == .done)
     #expect(learner.lesson.farewell.isEmpty)
     learner.type("")
@@ -71,22 +83,6 @@ import Testing
     #expect(learner.takeLesson())
     try Golden.check(
       learner.transcript.joined(separator: "\n") + "\n", "plain-hello-nodes-72.txt")
-  }
-
-  /// All lessons are taken at the narrowest width, where a line is most likely not to fit.
-  @Test(.long, arguments: ids.map { ($0, 20) } + ids.prefix(5).flatMap { [($0, 40), ($0, 72)] })
-  func `every line fits, and none moves a cursor or leaves ASCII where that is all there is`(
-    _ id: String, _ width: Int
-  ) throws {
-    var app = Home().app()
-    app.use(Theme(.mono, glyphs: .ascii))
-    try app.open(lesson: id)
-    let learner = PlainLearner(app, width: width)
-    #expect(learner.takeLesson())
-    for line in learner.transcript where !line.hasPrefix("> ") {
-      #expect(line.columns <= width && !line.hasSuffix(" "), "\(line)")
-      #expect(line.unicodeScalars.allSatisfy { $0.value >= 32 && $0.value < 127 }, "\(line)")
-    }
   }
 
   @Test func `who stops in the middle goes on at that step, with the answers given`() throws {

@@ -153,7 +153,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: 1...4 as ClosedRange<UInt64>)
+  @Test(.long, arguments: 1...UInt64(isSweep ? 4 : 1))
   func anyKeysLeaveEveryAnswerInTheFileAndTrapNowhere(_ seed: UInt64) throws {
     let home = try Self.home()
     var app = home.app(), random = Splitmix(seed)

@@ -105,13 +105,17 @@ import Testing
     for entry in Catalog.netsplit.all {
       let card = entry.schema.description
       var world = entry.make(Setup(seed: 7, roster: Roster(nodes: card.nodes, clients: card.clients)))
-      for milli in stride(from: Int64(0), through: 2000, by: 250) {
+      for milli in stride(from: Int64(0), through: 2000, by: isSweep ? 250 : 1000) {
         world.run(until: Scenes.at(milli))
         for size in ScreenTests.sizes {
           var canvas = Canvas(size)
           DiagramPane(Scene(world), theme: Theme()).draw(on: &canvas, in: Rect(size))
+          let picture = canvas.rows.joined(separator: "\n")
+          let missing = world.nodes.filter { $0.inspection?.isSpare == false && !picture.contains($0.name) }
+          if size.width >= 80, size.height >= 24 {
+            #expect(missing.map(\.name) == [], "\(card.name) at \(milli) ms:\n\(picture)")
+          }
           EventsPane(world, theme: Theme()).draw(on: &canvas, in: Rect(size))
-          for node in card.nodes { #expect(canvas.rows.contains { !$0.isEmpty }, "\(node)") }
         }
       }
     }

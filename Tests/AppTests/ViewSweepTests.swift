@@ -9,12 +9,11 @@ import Testing
 
 /// Every view at every size that a terminal can have, also those that nobody would choose.
 @Suite struct ViewSweepTests {
-  /// All sizes from nothing to 12x5, and some up to where the program says that there is too little room.
-  ///
-  /// A sweep takes every one of those.
+  /// Sizes from nothing up to where the program says that there is too little room. A sweep takes all.
   static let tiny: [Size] = {
     var sizes = (0...12).flatMap { width in (0...5).map { Size(width, $0) } }
-    for width in stride(from: 13, through: 39, by: isSweep ? 1 : 5) {
+    if !isSweep { sizes.removeAll { $0.width > 3 && !($0.width + $0.height).isMultiple(of: 3) } }
+    for width in stride(from: 13, through: 39, by: isSweep ? 1 : 13) {
       for height in stride(from: 6, through: 11, by: isSweep ? 1 : 2) { sizes.append(Size(width, height)) }
     }
     return sizes

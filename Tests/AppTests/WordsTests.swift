@@ -65,6 +65,8 @@ import Wording
   @Test(.long, arguments: systems)
   func `no panel has a time in the form of the command line`(_ system: String) throws {
     var play = try play(system)
+    // A literal inside a loop would be compiled again for each row.
+    let typedTime = /\d(us|ms)\b/
     for size in [Size(140, 40), Size(200, 60)] {
       play.size = size
       for id in play.roster.ids {
@@ -72,7 +74,7 @@ import Wording
         for row in play.drawn().rows where !row.contains(":") || row.contains("▲") == false {
           // Commands stand as they are typed.
           if [":clock", ":op", "Command: clock", "lease"].contains(where: row.contains) { continue }
-          #expect(!row.contains(/\d(us|ms)\b/), "\(system) \(size): \(row)")
+          #expect(!row.contains(typedTime), "\(system) \(size): \(row)")
         }
       }
     }

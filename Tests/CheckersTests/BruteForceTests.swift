@@ -48,7 +48,7 @@ private func follows<M: Model>(_ history: History, _ model: M) throws -> Verdict
 }
 
 /// All histories of up to three operations are compared, and a sample of the larger ones; or all.
-private let strides = isSweep ? [1, 1, 1, 1, 1] : [1, 1, 1, 11, 499]
+private let strides = isSweep ? [1, 1, 1, 1, 1] : [1, 1, 1, 47, 1_999]
 
 private func compare<M: Model>(_ name: ModelName, _ model: M) throws {
   var compared = 0, impossible = 0

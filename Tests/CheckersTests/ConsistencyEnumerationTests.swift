@@ -60,7 +60,9 @@ private func compare(_ history: History, _ counts: inout [Consistency: Int]) thr
   for _ in 0..<size { total *= contents.count }
   for shape in shapes {
     // What follows from swapping the keys needs no second look: the first call is about x.
-    for number in 0..<(total / 2) {
+    // Two clients with two calls each tell the most guarantees apart. Other shapes of four are sampled.
+    let step = isSweep || size < 4 || shape == "aabb" ? 1 : 7
+    for number in stride(from: 0, to: total / 2, by: step) {
       var rest = total / 2 - 1 - number
       var words: [String] = []
       for process in shape.reversed() {
@@ -112,12 +114,15 @@ private func randomHistory(_ seed: UInt64) -> History {
 
 @Test(.long) func randomHistoriesAreJudgedAsTheirDefinitionsSay() throws {
   var counts: [Consistency: Int] = [:]
-  for seed in 1...UInt64(6000) {
+  let count = isSweep ? 6_000 : 1_500
+  for seed in 1...UInt64(count) {
     let history = randomHistory(seed)
     if let problem = try compare(history, &counts) {
       Issue.record("\(problem): randomHistory(\(seed)), which is: \(history.story)")
       return
     }
   }
-  #expect(Consistency.allCases.allSatisfy { (50..<5950).contains(counts[$0] ?? 0) }, "\(counts)")
+  #expect(
+    Consistency.allCases.allSatisfy { (count / 120..<count - count / 120).contains(counts[$0] ?? 0) },
+    "\(counts)")
 }

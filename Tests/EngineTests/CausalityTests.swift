@@ -74,7 +74,7 @@ private struct Stamped {
     }
   }
 
-  @Test(.long, arguments: 0..<12)
+  @Test(.long, arguments: 0..<(isSweep ? 12 : 3))
   func oneEventIsACauseOfAnotherExactlyWhenItsVectorIsSmaller(seed: Int) throws {
     let events = try events(seed: UInt64(seed))
     #expect(events.count > 100)

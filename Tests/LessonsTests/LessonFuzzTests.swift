@@ -35,7 +35,8 @@ import Testing
     let text = Array(try lessonText(path))
     var random = Random(seed: 2_026, stream: path)
     var refused = 0
-    for _ in 0..<1_000 {
+    let count = isSweep ? 1_000 : 200
+    for _ in 0..<count {
       let mutant = Self.mutant(of: text, &random)
       let (lesson, problems) = LessonText.parse(mutant, systems: .netsplit)
       #expect((lesson == nil) == !problems.isEmpty)
@@ -46,6 +47,6 @@ import Testing
         #expect(!problem.message.isEmpty && !problem.message.contains("\u{202E}"))
       }
     }
-    #expect(refused > 300)
+    #expect(refused > count * 3 / 10)
   }
 }

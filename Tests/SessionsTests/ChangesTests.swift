@@ -67,11 +67,12 @@ import Wording
     return session
   }
 
-  @Test(.long, arguments: ["heartbeat-failover", "replicated-kv", "ping-stream"], [UInt64(1), 4])
+  @Test(
+    .long, arguments: ["heartbeat-failover", "replicated-kv", "ping-stream"], isSweep ? [UInt64(1), 4] : [1])
   func theLastChangeIsTheOneThatLookingAtEveryEventFinds(_ system: String, _ seed: UInt64) throws {
     var session = try Self.session(system, seed: seed)
     var compared = 0
-    for second in [Int64(40), 11, 3, 0] {
+    for second in [isSweep ? Int64(40) : 20, 11, 3, 0] {
       session.seek(to: Instant(microseconds: second * 1_000_000 + 137))
       let before = session.world.digest
       var oracle = Playback(session.run.scenario, observer: Everything())

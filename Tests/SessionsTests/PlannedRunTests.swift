@@ -40,7 +40,7 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
     let chaos = try chaos(system, kinds: FaultKind.allCases)
     // Plans hardly depend on the system, so each system gets seeds of its own.
     let first = UInt64(try #require(Catalog.netsplit.names.firstIndex(of: system))) * 8
-    for seed in first..<first + 8 {
+    for seed in first..<first + (isSweep ? 8 : 2) {
       let plan = try chaos.plan(seed)
       let run = chaos.play(plan, seed: seed)
       #expect(run.world.unhealed == [], "seed \(seed)")

@@ -114,7 +114,8 @@ import Workloads
       }
       let turns = (talkative ?? []) + [[]]
       var sent: Set<String> = []
-      for seed in UInt64(0)..<20 where seed < 4 || !sent.isSuperset(of: entry.schema.messageKinds) {
+      for seed in UInt64(0)..<20
+      where seed < (isSweep ? 4 : 1) || !sent.isSuperset(of: entry.schema.messageKinds) {
         let settings = turns[Int(seed) % turns.count]
         let chaos = try Self.chaos(name, settings)
         let world = chaos.play(try chaos.plan(seed), seed: seed).world

@@ -4,7 +4,15 @@ import Foundation
 struct SourceFile {
   /// From the root of the project.
   let path: String
+  let text: String
   let lines: [String]
+
+  /// The numbers of the lines that contain a text, counted from 1.
+  func lineNumbers(of part: String) -> [Int] {
+    // Most files do not contain it, and the C library says that a hundred times sooner.
+    guard strstr(text, part) != nil else { return [] }
+    return lines.indices.filter { lines[$0].contains(part) }.map { $0 + 1 }
+  }
 
   /// The lines without what stands in comments and quotes, so that only code is left.
   var code: [String] {
@@ -34,8 +42,9 @@ enum SourceTree {
     let names = try FileManager.default.subpathsOfDirectory(atPath: root.appending(path: folder).path())
     return try names.filter { $0.hasSuffix(ending) }.sorted().map { name in
       let path = "\(folder)/\(name)"
-      let lines = try text(path).split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-      return SourceFile(path: path, lines: lines.last == "" ? lines.dropLast() : lines)
+      let text = try text(path)
+      let lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+      return SourceFile(path: path, text: text, lines: lines.last == "" ? lines.dropLast() : lines)
     }
   }
   static func swift() throws -> [SourceFile] { try files(in: "Sources") + files(in: "Tests") }

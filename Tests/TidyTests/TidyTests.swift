@@ -71,20 +71,24 @@ import Testing
   private static let deterministic = [
     "Engine", "Checkers", "Systems", "Sessions", "Conditions", "Lessons", "Drawing", "TUI",
   ]
-  private static var banned: [Regex<Substring>] {
-    [
-      #/\bDate\b/#, #/\.random\(/#, #/\bshuffled?\b/#, #/\brandomElement\b/#, #/\bhashValue\b/#,
-      #/\bTask\b *[{.(]/#, #/\basync (?:let|throws)\b|\) async\b/#, #/\bContinuousClock\b/#,
-      #/\bSuspendingClock\b/#,
-      #/\bSystemRandomNumberGenerator\b/#, #/\bDispatchQueue\b/#,
-    ]
-  }
+  /// Words that no code there may have. A word is a run of letters and digits.
+  private static let bannedWords: Set<Substring> = [
+    "Date", "shuffle", "shuffled", "randomElement", "hashValue", "ContinuousClock", "SuspendingClock",
+    "SystemRandomNumberGenerator", "DispatchQueue",
+  ]
 
   @Test(arguments: deterministic) func nothingBelowTheAppKnowsTimeChanceOrThreads(_ target: String) throws {
-    let banned = Self.banned
+    // These words are harmless in other places. The pattern is slow, so it only sees lines that have one.
+    let doubtful: Set<Substring> = ["random", "Task", "async"]
+    let misuse = #/\.random\(|\bTask\b *[{.(]|\basync (?:let|throws)\b|\) async\b/#
     for file in try SourceTree.files(in: "Sources/\(target)") {
-      for (index, line) in file.code.enumerated() where banned.contains(where: { line.contains($0) }) {
-        Issue.record("\(file.path):\(index + 1): \(line)")
+      for (index, line) in file.code.enumerated() {
+        let words = line.split { !$0.isLetter && !$0.isNumber }
+        if !Self.bannedWords.isDisjoint(with: words)
+          || !doubtful.isDisjoint(with: words) && line.contains(misuse)
+        {
+          Issue.record("\(file.path):\(index + 1): \(line)")
+        }
       }
     }
   }
@@ -136,10 +140,8 @@ import Testing
     }
     #expect(systems.count >= 3 && names.count == systems.count)
     for file in try ["App", "Drawing", "TUI"].flatMap({ try SourceTree.files(in: "Sources/\($0)") }) {
-      for (index, line) in file.lines.enumerated() {
-        for name in systems + names where line.contains(name) {
-          Issue.record("\(file.path):\(index + 1) names \(name)")
-        }
+      for name in systems + names {
+        for number in file.lineNumbers(of: name) { Issue.record("\(file.path):\(number) names \(name)") }
       }
     }
   }
@@ -148,8 +150,8 @@ import Testing
     // Written in parts, so that this file does not find itself.
     let marks = ["TO" + "DO", "FIX" + "ME", "XX" + "X:", "HA" + "CK"]
     for file in try SourceTree.swift() + SourceTree.files(in: "lessons", ending: ".md") {
-      for (index, line) in file.lines.enumerated() where marks.contains(where: { line.contains($0) }) {
-        Issue.record("\(file.path):\(index + 1): \(line)")
+      for number in marks.flatMap(file.lineNumbers) {
+        Issue.record("\(file.path):\(number): \(file.lines[number - 1])")
       }
     }
   }
