@@ -58,15 +58,17 @@ struct ChunkedArray<Element: Sendable>: Sendable {
   /// - Precondition: `makeUnique` was called after the list was last copied.
   @inline(__always)
   mutating func push(_ element: Element) {
-    tail.append(element)
-    if _slowPath(tail.count == Self.leafSize) { closeLeaf() }
+    if _slowPath(tail.isFull) { makeRoom() }
+    tail.appendWithinCapacity(element)
   }
 
   mutating func makeUnique() { tail.makeUnique() }
 
+  /// Lets the first leaf grow to the size of a leaf, and then begins the next one.
   @inline(never)
   @_semantics("optimize.sil.specialize.generic.never")
-  private mutating func closeLeaf() {
+  private mutating func makeRoom() {
+    guard tail.count == Self.leafSize else { return tail.grow() }
     leaves.append(tail)
     filed += Self.leafSize
     tail = UniqueBuffer(capacity: Self.leafSize)

@@ -24,7 +24,8 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   private var memory: Memory
   fileprivate var base: UnsafeMutablePointer<Element>
   private(set) var count = 0
-  /// Where `memory` has the count as well, because it must know how many elements to destroy.
+  /// Where `memory` has the count as well, because it must know how many elements to destroy. It lags
+  /// behind for elements without references, which need not be destroyed.
   private var end: UnsafeMutablePointer<Int>
   private var capacity: Int
 
@@ -58,12 +59,19 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
 
   @inline(__always)
   mutating func append(_ element: Element) {
+    if _slowPath(isFull) { grow() }
+    appendWithinCapacity(element)
+  }
+  var isFull: Bool { count == capacity }
+  /// - Precondition: the list is not full.
+  @inline(__always)
+  mutating func appendWithinCapacity(_ element: Element) {
     assertUnique()
+    assert(!isFull, "no room there")
     let place = count
-    if _slowPath(place == capacity) { grow() }
     (base + place).initialize(to: element)
     count = place &+ 1
-    end.pointee = place &+ 1
+    if !_isPOD(Element.self) { end.pointee = place &+ 1 }
   }
 
   /// Replaces `count` elements from `place` on with the elements of another list from `start` on.
@@ -112,9 +120,11 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
     fresh.count.pointee = count
     adopt(fresh)
   }
+  /// Doubles the capacity.
   @inline(never)
   @_semantics("optimize.sil.specialize.generic.never")
-  private mutating func grow() {
+  mutating func grow() {
+    assertUnique()
     let fresh = Memory(capacity: capacity * 2)
     fresh.base.moveInitialize(from: base, count: count)
     fresh.count.pointee = count
