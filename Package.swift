@@ -30,6 +30,7 @@ let package = Package(
   targets: [
     .target(name: "Engine", swiftSettings: specialised),
     .target(name: "Checkers", dependencies: ["Engine"], swiftSettings: strict),
+    .target(name: "Audit", dependencies: ["Checkers", "Engine"], swiftSettings: strict),
     .target(name: "Systems", dependencies: ["Engine"], swiftSettings: strict),
     .target(name: "Workloads", dependencies: ["Engine"], swiftSettings: strict),
     .target(name: "Sessions", dependencies: ["Checkers", "Engine"], swiftSettings: strict),
@@ -65,8 +66,7 @@ let package = Package(
       name: "Benchmarks",
       dependencies: [
         "Workloads", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
-        "Checkers",
-        "Engine",
+        "Audit", "Checkers", "Engine",
         "CTerminal", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       swiftSettings: unoptimised),
@@ -74,8 +74,7 @@ let package = Package(
       name: "netsplit",
       dependencies: [
         "Benchmarks", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
-        "Checkers",
-        "Engine",
+        "Audit", "Checkers", "Engine",
         "CMemory", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       swiftSettings: unoptimised),
@@ -90,14 +89,15 @@ let package = Package(
       name: "EngineTests", dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(
-      name: "CheckersTests", dependencies: ["Sampling", "Checkers", "Engine"], swiftSettings: unoptimised),
+      name: "CheckersTests", dependencies: ["Sampling", "Audit", "Checkers", "Engine"],
+      swiftSettings: unoptimised),
     .testTarget(
       name: "SystemsTests",
       dependencies: ["Sampling", "Workloads", "Wording", "Sessions", "Systems", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(
       name: "SessionsTests",
-      dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Checkers", "Engine"],
+      dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Audit", "Checkers", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(
       name: "LessonsTests",

@@ -57,6 +57,14 @@ package struct Call: Equatable, Sendable {
 }
 
 extension Call {
+  /// Operations that do nothing without an argument.
+  package static let needArgument = ["write", "put", "append", "enqueue", "add", "remove", "cas", "txn"]
+
+  /// Whether nobody knows what the operation did, because its argument would have come with its answer.
+  package var hasUnknownArgument: Bool {
+    outcome == .unknown && input == .none && Self.needArgument.contains(function)
+  }
+
   /// Whether this operation completed before the other one was invoked. Every valid order then has it first.
   package func precedes(_ other: Call) -> Bool { returned.map { $0 < other.invoked } ?? false }
 

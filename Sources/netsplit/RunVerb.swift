@@ -1,4 +1,5 @@
 import ArgumentParser
+import Audit
 import Checkers
 import Console
 import Engine

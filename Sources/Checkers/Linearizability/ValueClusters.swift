@@ -219,7 +219,7 @@ enum RegisterViolation {
 extension History {
   /// Where a value that was read does not come from: `nobody wrote`, or only an operation that failed.
   /// Returns that operation too.
-  func originOfUnwritten(_ read: Int) -> (words: String, failed: [Int]) {
+  package func originOfUnwritten(_ read: Int) -> (words: String, failed: [Int]) {
     let (key, value) = (calls[read].key, calls[read].found)
     let writes = calls.indices.filter { calls[$0].key == key && calls[$0].written != nil }
     if let failed = writes.first(where: { calls[$0].outcome == .fail && calls[$0].written == value }) {

@@ -1,0 +1,208 @@
+import Checkers
+import Engine
+
+/// Parses the elements of a text in EDN one after another, in linear time.
+///
+/// A map must not repeat a key, and a set must not repeat an element. `#_` discards the next element, `;`
+/// begins a comment, and a comma is white space.
+///
+/// It also parses JSON, which differs only in its words: `null` is nil, a colon separates a key from its
+/// value, and 1.0 is the integer 1.
+package struct EDNReader {
+  /// The maximum depth of nested collections, tags and discarded elements.
+  package static let deepest = 64
+
+  let source: SourceText
+  private let end: Int
+  private var at: Int
+  private var line: Int
+  private let isJSON: Bool
+  /// What is not parsed yet.
+  var rest: Range<Int> { at..<end }
+
+  package init(_ text: String) { self.init(SourceText(text)) }
+
+  /// Parses a part of a text. `line` is the line in which the part begins.
+  init(_ source: SourceText, in range: Range<Int>? = nil, line: Int = 1, isJSON: Bool = false) {
+    let range = range ?? 0..<source.bytes.count
+    (self.source, at, end, self.line) = (source, range.lowerBound, range.upperBound, line)
+    self.isJSON = isJSON
+  }
+
+  /// The next element, or nil at the end of the text.
+  /// - Throws: a `Diagnostic` with line and column. The reader cannot be used after that.
+  package mutating func next() throws(Diagnostic) -> EDN? {
+    try skipBlanks(depth: 1)
+    return at < end ? try element(depth: 1) : nil
+  }
+
+  /// All elements of a text.
+  package static func read(_ text: String) throws(Diagnostic) -> [EDN] {
+    var reader = EDNReader(text), elements: [EDN] = []
+    while let element = try reader.next() { elements.append(element) }
+    return elements
+  }
+
+  func problem(_ message: String, at offset: Int) -> Diagnostic { source.diagnostic(at: offset, message) }
+
+  private static func isBlank(_ byte: UInt8) -> Bool {
+    switch byte {
+    case UInt8(ascii: " "), UInt8(ascii: ","), 0x09...0x0D: true
+    default: false
+    }
+  }
+  private static func isDelimiter(_ byte: UInt8) -> Bool {
+    switch byte {
+    case UInt8(ascii: "("), UInt8(ascii: ")"), UInt8(ascii: "["), UInt8(ascii: "]"), UInt8(ascii: "{"),
+      UInt8(ascii: "}"), UInt8(ascii: "\""), UInt8(ascii: ";"):
+      true
+    default: isBlank(byte)
+    }
+  }
+
+  /// Skips white space, comments and discarded elements.
+  private mutating func skipBlanks(depth: Int) throws(Diagnostic) {
+    while at < end {
+      let byte = source.bytes[at]
+      if byte == UInt8(ascii: ";") {
+        while at < end, source.bytes[at] != UInt8(ascii: "\n") { at += 1 }
+      } else if Self.isBlank(byte) || isJSON && byte == UInt8(ascii: ":") {
+        if byte == UInt8(ascii: "\n") { line += 1 }
+        at += 1
+      } else if byte == UInt8(ascii: "#"), at + 1 < end, source.bytes[at + 1] == UInt8(ascii: "_") {
+        let start = at
+        at += 2
+        _ = try follower(of: "#_", at: start, depth: depth)
+      } else {
+        return
+      }
+    }
+  }
+
+  /// Parses the element that must follow `#_` or a tag.
+  private mutating func follower(
+    of what: String, at start: Int, depth: Int
+  ) throws(Diagnostic) -> EDN {
+    guard depth < Self.deepest else { throw tooDeep(start) }
+    try skipBlanks(depth: depth + 1)
+    guard at < end else {
+      throw problem("expected an element behind \(quotedForMessage(what)), found the end", at: start)
+    }
+    return try element(depth: depth + 1)
+  }
+
+  private func tooDeep(_ offset: Int) -> Diagnostic {
+    problem("elements nest more than \(Self.deepest) deep, the most that is read", at: offset)
+  }
+
+  private mutating func element(depth: Int) throws(Diagnostic) -> EDN {
+    guard depth <= Self.deepest else { throw tooDeep(at) }
+    let start = at, line = line
+    return EDN(try form(depth: depth), offset: start, line: line)
+  }
+
+  private mutating func form(depth: Int) throws(Diagnostic) -> EDN.Form {
+    let start = at
+    switch source.bytes[at] {
+    case UInt8(ascii: "("): return .list(try elements(behind: "(", until: ")", depth: depth))
+    case UInt8(ascii: "["): return .vector(try elements(behind: "[", until: "]", depth: depth))
+    case UInt8(ascii: "{"): return .map(try entries(depth: depth))
+    case UInt8(ascii: ")"), UInt8(ascii: "]"), UInt8(ascii: "}"):
+      let found = quotedForMessage(source.text(at..<at + 1))
+      throw problem("expected an element, found \(found), which closes nothing", at: at)
+    case UInt8(ascii: "\""):
+      let (text, next, lines) = try source.quoted(from: at, to: end)
+      (at, line) = (next, line + lines)
+      return .text(text)
+    case UInt8(ascii: "\\"):
+      // The character itself may be a delimiter.
+      at = at + 1 < end ? at + 1 + source.width(at: at + 1) : end
+      return .character(try source.character(token(from: start)))
+    case UInt8(ascii: "#"): return try dispatch(depth: depth)
+    default:
+      let form = try source.atom(token(from: start))
+      return isJSON ? form.ofJSON : form
+    }
+  }
+
+  /// Reads to the end of the token that began at `start`, and returns its range.
+  private mutating func token(from start: Int) -> Range<Int> {
+    while at < end, !Self.isDelimiter(source.bytes[at]) { at += 1 }
+    return start..<at
+  }
+
+  private mutating func elements(
+    behind open: String, until close: Character, depth: Int
+  ) throws(Diagnostic) -> [EDN] {
+    let start = at, firstLine = line
+    var elements: [EDN] = []
+    at += open.utf8.count
+    while true {
+      try skipBlanks(depth: depth)
+      guard at < end else {
+        throw problem("expected \"\(close)\" for this \"\(open)\", found the end", at: start)
+      }
+      let byte = source.bytes[at]
+      if byte == close.asciiValue {
+        at += 1
+        return elements
+      }
+      if [UInt8(ascii: ")"), UInt8(ascii: "]"), UInt8(ascii: "}")].contains(byte) {
+        let found = quotedForMessage(source.text(at..<at + 1))
+        throw problem(
+          "expected \"\(close)\" for the \"\(open)\" in line \(firstLine), found \(found)", at: at)
+      }
+      elements.append(try element(depth: depth + 1))
+    }
+  }
+
+  private mutating func entries(depth: Int) throws(Diagnostic) -> [EDN.Entry] {
+    let elements = try elements(behind: "{", until: "}", depth: depth)
+    guard elements.count.isMultiple(of: 2) else {
+      let key = elements[elements.count - 1]
+      throw problem("a map has a value for each key; the key \(shown(key)) has none", at: key.offset)
+    }
+    let entries = stride(from: 0, to: elements.count, by: 2).map {
+      EDN.Entry(elements[$0], elements[$0 + 1])
+    }
+    try refuseTwice(entries.map(\.key), "a map has a key once; the key")
+    return entries
+  }
+
+  private func refuseTwice(_ elements: [EDN], _ rule: String) throws(Diagnostic) {
+    var seen = Interner<EDN>()
+    for element in elements where !seen.insert(element) {
+      let first = elements.first { $0 == element }
+      throw problem(
+        "\(rule) \(shown(element)) stands in line \(first?.line ?? element.line) already", at: element.offset)
+    }
+  }
+
+  private func shown(_ element: EDN) -> String { quotedForMessage(element.description) }
+
+  /// Parses an element that begins with `#`.
+  private mutating func dispatch(depth: Int) throws(Diagnostic) -> EDN.Form {
+    let start = at
+    if at + 1 < end, source.bytes[at + 1] == UInt8(ascii: "{") {
+      let elements = try elements(behind: "#{", until: "}", depth: depth)
+      try refuseTwice(elements, "a set has an element once;")
+      return .set(elements)
+    }
+    at += 1
+    let word = token(from: start)
+    if let symbolic = try source.symbolicNumber(word) { return .float(symbolic) }
+    let tag = try source.tag(word)
+    return .tagged(tag, try follower(of: "#" + tag, at: start, depth: depth))
+  }
+}
+
+extension EDN.Form {
+  /// What a word of JSON means. JSON has one type for all numbers, so 1.0 is 1.
+  fileprivate var ofJSON: EDN.Form {
+    switch self {
+    case .symbol("null"): .nothing
+    case .float(let value): Int(exactly: value).map(EDN.Form.int) ?? self
+    default: self
+    }
+  }
+}

@@ -1,0 +1,162 @@
+import Checkers
+import Engine
+
+/// An event of a history: the invocation of an operation, or its completion.
+struct HistoryEvent {
+  enum Kind: String, CaseIterable { case invoke, ok, fail, info }
+  /// nil for a transaction that only says what it did, and neither when nor for whom.
+  var process: String?
+  var kind: Kind
+  /// nil in a completion that leaves it to its invocation.
+  var function: String?
+  var key: Value?
+  /// nil when the event has no value. That is not the value `nil`.
+  var value: Value?
+  var time: Int64?
+  var index: Int?
+  /// For an `info`: whether the operation has ended, although its result is unknown.
+  var hasEnded = false
+  var offset: Int, line: Int
+}
+
+/// Parses the events of a history one by one. It returns nil for events of the nemesis, which injects the
+/// faults in Jepsen.
+struct HistoryEventReader {
+  let source: SourceText
+  /// Whether each value is a pair `[key value]`.
+  let independent: Bool
+  init(_ source: SourceText, independent: Bool) { (self.source, self.independent) = (source, independent) }
+
+  private static let example = "{:process 0, :type :invoke, :f :write, :value 5}"
+
+  /// Parses an event that is a map, with or without a tag. The keys are keywords, or texts as in JSON.
+  func event(_ element: EDN) throws(Diagnostic) -> HistoryEvent? {
+    if case .tagged(_, let map) = element.form { return try event(map) }
+    guard case .map(let entries) = element.form else {
+      throw source.diagnostic(
+        at: element.offset,
+        "expected an operation such as \(Self.example), found \(quotedForMessage(element.description))")
+    }
+    func field(_ name: String) -> EDN? {
+      entries.first { $0.key.form == .keyword(name) || $0.key.form == .text(name) }?.value
+    }
+    let process = field("process")
+    if let process, isNemesis(process) { return nil }
+    let value = field("value")
+    let isTransaction = value.map(isListOfOperations) ?? false
+    guard let kind = field("type"), process != nil || isTransaction && kind.word != "invoke" else {
+      let missing = ["process", "type"].filter { field($0) == nil }.map { "no :\($0)" }
+      throw source.diagnostic(
+        at: element.offset, "the operation has \(missing.joined(separator: " and ")); one is \(Self.example)")
+    }
+    var event = try event(process, kind, field("f"), value: value, at: element)
+    if let key = field("key")?.value, key != .none {
+      guard event.key == nil else {
+        throw source.diagnostic(
+          at: element.offset,
+          "the operation has two keys, :key and that of its value; leave out --independent if the values are "
+            + "no pairs")
+      }
+      event.key = key
+    }
+    event.time = try integer(field("time"), "expected nanoseconds as :time, such as 12000000").map(Int64.init)
+    event.index = try integer(field("index"), "expected an integer as :index")
+    if event.kind == .info, field("ended")?.form == .bool(true) { event.hasEnded = true }
+    return event
+  }
+
+  func isNemesis(_ process: EDN) -> Bool {
+    process.form == .keyword("nemesis") || process.form == .text("nemesis")
+  }
+
+  /// Whether a value is what a transaction does: `[[:append 1 2] [:r 1 nil]]`.
+  private func isListOfOperations(_ value: EDN) -> Bool {
+    guard let operations = value.elements, !operations.isEmpty else { return false }
+    return operations.allSatisfy { $0.elements?.first?.word != nil }
+  }
+
+  private func integer(_ element: EDN?, _ rule: String) throws(Diagnostic) -> Int? {
+    switch element?.form {
+    case nil, .nothing: return nil
+    case .int(let value): return value
+    default:
+      let found = quotedForMessage(element?.description ?? "")
+      throw source.diagnostic(at: element?.offset ?? 0, "\(rule), found \(found)")
+    }
+  }
+
+  /// Makes an event from the parts that all formats have.
+  func event(
+    _ process: EDN?, _ kind: EDN, _ function: EDN?, value: EDN?, at element: EDN
+  ) throws(Diagnostic) -> HistoryEvent {
+    let kind = try self.kind(kind)
+    var event = HistoryEvent(
+      process: try process.map(name), kind: kind, function: try function.flatMap(self.function),
+      offset: element.offset, line: element.line)
+    if event.function == nil, let value, isListOfOperations(value) { event.function = "txn" }
+    if event.function == nil, kind == .invoke {
+      throw source.diagnostic(
+        at: element.offset, "the operation has no :f, which is its name; one is \(Self.example)")
+    }
+    guard independent else {
+      event.value = value?.value
+      return event
+    }
+    if let pair = value?.elements, pair.count == 2 {
+      event.value = pair[1].value
+      if pair[0].form != .nothing { event.key = pair[0].value }
+    } else if kind == .invoke || kind == .ok {
+      // After a failure or an unknown result the key may be missing, because the invocation has it.
+      throw source.diagnostic(
+        at: value?.offset ?? element.offset,
+        "expected [key value], as every value is with --independent, found "
+          + quotedForMessage(value?.description ?? "no value"))
+    }
+    return event
+  }
+
+  private func name(of process: EDN) throws(Diagnostic) -> String {
+    if case .int(let number) = process.form { return "process \(number)" }
+    if let name = process.word { return name }
+    throw source.diagnostic(
+      at: process.offset,
+      "expected the number of a process, a name or :nemesis, found \(quotedForMessage(process.description))")
+  }
+
+  private func kind(_ element: EDN) throws(Diagnostic) -> HistoryEvent.Kind {
+    if let kind = element.word.flatMap(HistoryEvent.Kind.init) { return kind }
+    // JSON has texts where EDN has keywords.
+    var (found, colon) = (element.description, ":")
+    if case .text(let text) = element.form { (found, colon) = (text, "") }
+    let known = HistoryEvent.Kind.allCases.map { colon + $0.rawValue }
+    throw source.diagnostic(
+      at: element.offset,
+      "no :type is \(quotedForMessage(found))\(didYouMean(found, among: known)) "
+        + "(types: \(known.joined(separator: ", ")))")
+  }
+
+  private func function(_ element: EDN) throws(Diagnostic) -> String? {
+    if element.form == .nothing { return nil }
+    if let name = element.word { return name }
+    throw source.diagnostic(
+      at: element.offset,
+      "expected the name of an operation such as :write, found \(quotedForMessage(element.description))")
+  }
+}
+
+extension EDN {
+  /// The name of a keyword or a symbol, or a text.
+  fileprivate var word: String? {
+    switch form {
+    case .keyword(let name), .symbol(let name), .text(let name): name
+    default: nil
+    }
+  }
+  /// The elements of a vector or a list.
+  fileprivate var elements: [EDN]? {
+    switch form {
+    case .vector(let elements), .list(let elements): elements
+    default: nil
+    }
+  }
+}

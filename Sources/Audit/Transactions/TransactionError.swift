@@ -1,0 +1,55 @@
+import Checkers
+import Engine
+
+/// Why a history cannot be checked as transactions, and the call that shows it.
+package struct TransactionError: Error, Equatable, Sendable, CustomStringConvertible {
+  package enum Problem: Equatable, Sendable {
+    case notATransaction(function: String)
+    case notAList(Value)
+    case notAnOperation(Value, of: Transactions.Kind)
+    case notTheAnswer(Value, to: Value)
+    case notAReadList(Value)
+    case nothingWritten(key: Value)
+    case writtenTwice(Value, key: Value)
+  }
+  /// An index of `History.calls`.
+  package var call: Int
+  /// The line of the call in its file.
+  package var line: Int?
+  package var problem: Problem
+
+  package var description: String {
+    let place = line.map { "line \($0): " } ?? ""
+    return place + problem.words
+  }
+}
+
+extension TransactionError.Problem {
+  /// The problem as text. Values are quoted, because they come from files.
+  var words: String {
+    func quoted(_ value: Value) -> String { quotedForMessage(value.description) }
+    return switch self {
+    case .notATransaction(let function):
+      "found the operation \(quotedForMessage(function)), expected only transactions (:f :txn); a model "
+        + "such as register checks operations on one key"
+    case .notAList(let value):
+      "found the transaction \(quoted(value)), expected a list of operations such as [[:r 1 nil] "
+        + "[:append 1 2]]"
+    case .notAnOperation(let value, .listAppend):
+      "\(quoted(value)) is no operation on a list; expected [append KEY VALUE] or [r KEY nil]; the model for "
+        + "[w KEY VALUE] is rw-register"
+    case .notAnOperation(let value, .register):
+      "\(quoted(value)) is no operation on a register; expected [w KEY VALUE] or [r KEY nil]; the model for "
+        + "[append KEY VALUE] is list-append"
+    case .notTheAnswer(let answer, let asked):
+      "\(quoted(answer)) is no answer to \(quoted(asked)); expected the same operations, with what was read"
+    case .notAReadList(let value):
+      "\(quoted(value)) was read, expected a list of all that was appended; the model for single values is "
+        + "rw-register"
+    case .nothingWritten(let key): "nil was written to \(quoted(key)), which stands for no write at all"
+    case .writtenTwice(let value, let key):
+      "\(quoted(value)) was in \(quoted(key)) before; expected a new value with every write, because "
+        + "only then a read tells which write it saw"
+    }
+  }
+}
