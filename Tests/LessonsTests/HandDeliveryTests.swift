@@ -42,10 +42,10 @@ import Testing
   @Test(.long) func `deliveries by hand reach a goal, and another order does not`() throws {
     let right = [3, 1, 2].map { "at 1s deliver n1>n2 number \($0)" }.joined(separator: "\n")
     let (parsed, problems) = LessonText.parse(Self.text(right), systems: .netsplit)
-    let findings = Proof.of(try #require(parsed, "\(problems)"), seeds: 0..<2)
+    let findings = Proof.of(try #require(parsed, "\(problems)"))
     #expect(findings.allSatisfy { $0.holds }, "\(findings.map(\.text))")
     let wrong = [1, 3, 2].map { "at 1s deliver n1>n2 number \($0)" }.joined(separator: "\n")
     let other = try #require(LessonText.parse(Self.text(wrong), systems: .netsplit).lesson)
-    #expect(Proof.of(other, seeds: 0..<2).contains { !$0.holds && $0.text.contains("[1, 3, 2]") })
+    #expect(Proof.of(other).contains { !$0.holds && $0.text.contains("[1, 3, 2]") })
   }
 }

@@ -48,7 +48,7 @@ import Testing
   @Test(.long) func `a solution that labels proves a goal about labels`() throws {
     let (parsed, problems) = LessonText.parse(Self.text(Self.right), systems: .netsplit)
     let lesson = try #require(parsed, "\(problems)")
-    let findings = Proof.of(lesson, seeds: 0..<2)
+    let findings = Proof.of(lesson)
     #expect(findings.allSatisfy { $0.holds }, "\(findings.map(\.text))")
     #expect(lesson.solution(of: "g1")?.claims.count == 3)
   }
@@ -65,7 +65,7 @@ import Testing
   ) throws {
     let text = Self.text(Self.right.replacing(old, with: new))
     let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
-    let failed = Proof.of(lesson, seeds: 0..<2).filter { !$0.holds }
+    let failed = Proof.of(lesson).filter { !$0.holds }
     #expect(failed.contains { $0.text.contains(failure) }, "\(failed.map(\.text))")
   }
 

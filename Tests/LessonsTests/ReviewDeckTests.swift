@@ -23,7 +23,7 @@ import Testing
     deck(answers, finished: finished).due(on: day).map(\.question)
   }
 
-  @Test func aQuestionReturnsAfterOneFiveAndTwentyOneDays() {
+  @Test(.long) func aQuestionReturnsAfterOneFiveAndTwentyOneDays() {
     var answers = [Self.answer("q")]
     var day = 100
     for days in [1, 5, 21] {
@@ -32,7 +32,7 @@ import Testing
       day += days
       answers.append(Self.answer("q", .review, day: day))
     }
-    #expect(Self.due(answers, day: day + 10_000, finished: 100) == [])
+    #expect(Self.due(answers, day: day + 10_000, finished: 10_000) == [])
     #expect(Self.deck(answers).cards.map(\.isOnLadder) == [false])
   }
 

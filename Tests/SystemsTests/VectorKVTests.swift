@@ -23,7 +23,7 @@ import Wording
       settings: [.set(parameter: "rule", to: .text(rule.rawValue))])
   }
   private static func reproduce(_ seed: UInt64, _ rule: VectorKV.Rule = .vectors) -> Comment {
-    "reproduce: netsplit run vector-kv --seed \(seed) --faults \(seed) --until 60s --set rule=\(rule)"
+    "reproduce: netsplit run vector-kv --seed \(seed) --faults \(seed) --until 60s --set rule=\(rule.rawValue)"
   }
 
   // MARK: The scenes of the lesson
@@ -201,6 +201,8 @@ private struct CausalHistory {
   private var holds: [[String: Set<Int>]]
   /// What the last answer about each key told a client, or somebody who asks at a node itself.
   private var told: [[String: Set<Int>]]
+  /// What the asker had been told when it made each request. A retry or a wait at a node does not change it.
+  private var asked: [[[String]: Set<Int>]]
   /// What each message carries, by its name without the number of the copy.
   private var carried: [String: Set<Int>] = [:]
   /// The write that each request has become.
@@ -213,20 +215,26 @@ private struct CausalHistory {
     madeAt = Array(repeating: [], count: world.roster.nodes.count)
     holds = Array(repeating: [:], count: world.roster.nodes.count)
     told = Array(repeating: [:], count: world.roster.count)
+    asked = Array(repeating: [:], count: world.roster.count)
     answers = Array(repeating: ("", []), count: world.roster.count)
   }
   mutating func follow(_ world: any World) {
     for index in 0..<world.traceCount {
       let line = world.traceLine(index)
+      // A client that crashes forgets its contexts.
+      if case .crash(let id, _)? = line.fault, world.roster.isClient(id) { told[id.index] = [:] }
+      if case .call(let id, let words)? = line.command {
+        asked[id.index][words.map(\.text)] = told[id.index][words[1].text] ?? []
+      }
       guard let node = line.node?.index else { continue }
       let words = line.text.split(separator: " ").map(String.init)
       let name = line.message.map { "\($0.from.index)>\($0.to.index) \($0.kind)#\($0.number)" } ?? ""
       switch (line.kind, words.first ?? "") {
-      case (.send, "read"), (.send, "write"), (.send, "merge"): carried[name] = told[node][words[1]] ?? []
+      case (.send, "read"), (.send, "write"), (.send, "merge"): carried[name] = context(of: words, by: node)
       case (.receive, "read"), (.receive, "write"), (.receive, "merge"):
         serve(words, at: node, name, context: carried[name] ?? [])
       case (.serve, _):
-        serve(words, at: node, "\(index)", context: told[node][words[1]] ?? [])
+        serve(words, at: node, "\(index)", context: context(of: words, by: node))
         told[node][words[1]] = answers[node].writes
       case (.send, "copy"): carried[name] = holds[node][key(words[1])] ?? []
       case (.receive, "copy"): holds[node][key(words[1]), default: []].formUnion(carried[name] ?? [])
@@ -237,12 +245,15 @@ private struct CausalHistory {
         // A reply counts only if its operation is still open, and ends with it.
         guard index + 1 < world.traceCount, world.traceKind(index + 1) == .outcome else { continue }
         told[node][keysOfReplies[name] ?? ""] = carried[name] ?? []
-      case (.command, "crash") where node >= madeAt.count: told[node] = [:]
       default: continue
       }
     }
   }
   private var keysOfReplies: [String: String] = [:]
+  /// Each write has a value of its own, so its first three words name it.
+  private func context(of words: [String], by node: Int) -> Set<Int> {
+    asked[node][Array(words.prefix(3))] ?? []
+  }
   private func key(_ part: String) -> String { String(part.dropFirst("key=".count)) }
 
   /// What somebody knows of who has read all that a node holds.
