@@ -8,9 +8,10 @@ import Testing
 
 /// The pages of all lessons as a learner comes to them. Getting there is slow, so one walk checks all.
 @Suite struct EveryPageTests {
-  @Test(.long, arguments: try TextScenes.lessonPaths)
+  /// A diligent learner answers rightly and replays. The other one takes the first option and skips replays.
+  @Test(.long, arguments: try TextScenes.lessonPaths, isSweep ? [true, false] : [true])
   func `every page shows all its options, its whole verdict, and how its run begins again`(
-    _ path: String
+    _ path: String, isDiligent: Bool
   ) throws {
     let lesson = try TextScenes.lesson(path)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
@@ -24,14 +25,16 @@ import Testing
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
         expectAllOptions(of: play, path)
         let right = (question.options.firstIndex(where: \.isRight) ?? 0) + 1
-        _ = play.run(line: "answer \(right) sure 3")
-      case .contrast where play.lesson?.stage == .open && play.lesson?.runEnd == nil:
+        _ = play.run(line: isDiligent ? "answer \(right) sure 3" : "answer 1 sure 1")
+      case .contrast where isDiligent && play.lesson?.stage == .open && play.lesson?.runEnd == nil:
         _ = play.update(.character("R"))
         // There is nothing to replay if the run was to be made on a page that this walk has skipped.
         if play.lesson?.runEnd == nil { _ = play.run(line: "next") }
       default: _ = play.run(line: "next")
       }
-      if play.lesson?.page == before.lesson?.page { expectWholeVerdict(of: play, after: before, path) }
+      if isDiligent, play.lesson?.page == before.lesson?.page {
+        expectWholeVerdict(of: play, after: before, path)
+      }
     }
     #expect(play.lesson?.isFinished == true, "\(path) does not end")
   }

@@ -1,6 +1,5 @@
 import Engine
 import Lessons
-import Sampling
 import Sessions
 import TUI
 import Testing

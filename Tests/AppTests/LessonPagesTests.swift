@@ -1,6 +1,5 @@
 import Engine
 import Lessons
-import Sampling
 import Sessions
 import Testing
 import TUI

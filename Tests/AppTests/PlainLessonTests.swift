@@ -49,7 +49,9 @@ import Testing
     }
     #expect(Set(goals).isSubset(of: run.reachedGoals), "\(goals) \(run.reachedGoals)")
     let ending = learner.transcript.reversed().prefix { !$0.hasPrefix("> ") }.reversed()
-    #expect(ending.joined(separator: " ").contains("Lesson done: \(run.lesson.header.title.prefix(6))"))
+    // A narrow line can end anywhere in the title.
+    let done = "Lesson done: \(run.lesson.header.title.prefix(20))"
+    #expect(ending.joined().replacing(" ", with: "").contains(done.replacing(" ", with: "")))
     #expect(home.files.progressFile.read().progress.state(of: id) == .done)
     #expect(learner.lesson.farewell.isEmpty)
     learner.type("")

@@ -112,9 +112,7 @@ import Testing
           DiagramPane(Scene(world), theme: Theme()).draw(on: &canvas, in: Rect(size))
           let picture = canvas.rows.joined(separator: "\n")
           let missing = world.nodes.filter { $0.inspection?.isSpare == false && !picture.contains($0.name) }
-          if size.width >= 80, size.height >= 24 {
-            #expect(missing.map(\.name) == [], "\(card.name) at \(milli) ms:\n\(picture)")
-          }
+          #expect(missing.map(\.name) == [], "\(card.name) at \(milli) ms:\n\(picture)")
           EventsPane(world, theme: Theme()).draw(on: &canvas, in: Rect(size))
         }
       }

@@ -9,7 +9,7 @@ struct SourceFile {
 
   /// The numbers of the lines that contain a text, counted from 1.
   func lineNumbers(of part: String) -> [Int] {
-    // Most files do not contain it, and the C library says that a hundred times sooner.
+    // Most files do not contain it, and one search of the whole text is faster than one for each line.
     guard strstr(text, part) != nil else { return [] }
     return lines.indices.filter { lines[$0].contains(part) }.map { $0 + 1 }
   }
