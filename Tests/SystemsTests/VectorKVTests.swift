@@ -23,7 +23,8 @@ import Wording
       settings: [.set(parameter: "rule", to: .text(rule.rawValue))])
   }
   private static func reproduce(_ seed: UInt64, _ rule: VectorKV.Rule = .vectors) -> Comment {
-    "reproduce: netsplit run vector-kv --seed \(seed) --faults \(seed) --until 60s --set rule=\(rule.rawValue)"
+    let set = "--set rule=\(rule.rawValue)"
+    return "reproduce: netsplit run vector-kv --seed \(seed) --faults \(seed) --until 60s \(set)"
   }
 
   // MARK: The scenes of the lesson
