@@ -48,17 +48,23 @@ import Wording
       #expect((300...340).contains(mean), "seed \(seed): \(mean) a second")
     }
   }
-  @Test(.long) func aRetryBudgetOfATenthRecovers9To19SecondsAfterTheStall() throws {
-    for seed in UInt64(1)...(isSweep ? 40 : 5) {
-      let seconds = Self.recovery(try Self.stalled("budget on", seed: seed, until: "45s"))
-      #expect(seconds.map { (9...19).contains($0) } ?? false, "seed \(seed): \(seconds ?? -1)")
+  /// The queue is a random walk from about 280 down to about 90, and it shrinks by 100 - 88 a second. That
+  /// takes 16 s on average, with a standard deviation of 5 s. The mean may be off by three standard errors.
+  @Test(.long) func aRetryBudgetOfATenthAlwaysRecoversAndTakesAbout16SecondsOnAverage() throws {
+    let seconds = try (UInt64(1)...(isSweep ? 40 : 5)).map { seed in
+      let world = try Self.stalled("budget on", seed: seed, until: isSweep ? "70s" : "45s")
+      return try #require(Self.recovery(world), "seed \(seed)")
     }
+    let count = Double(seconds.count), mean = Double(seconds.reduce(0, +)) / count
+    #expect(abs(mean - 16) < 3 * 5 / count.squareRoot(), "from seed 1 on: \(seconds)")
   }
-  @Test(.long) func turningCallersAwayAtAQueueOf80RecoversInASecondWithThreeImmediateRetries() throws {
-    for seed in UInt64(1)...(isSweep ? 40 : 3) {
-      let seconds = Self.recovery(try Self.stalled("queue_cap 80", seed: seed, until: "25s"))
-      #expect(seconds.map { $0 <= 1 } ?? false, "seed \(seed): \(seconds ?? -1)")
+  /// A full queue is work for 0.8 s on average. In a few runs of a hundred it is work for more than the 1 s
+  /// that a caller waits, and then one bad second lets the count begin again.
+  @Test(.long) func turningCallersAwayAtAQueueOf80AlwaysRecoversAndInNineRunsOfTenWithinASecond() throws {
+    let seconds = try (UInt64(1)...(isSweep ? 40 : 3)).map { seed in
+      try #require(Self.recovery(Self.stalled("queue_cap 80", seed: seed, until: "25s")), "seed \(seed)")
     }
+    #expect(seconds.count { $0 > 1 } * 10 <= seconds.count, "from seed 1 on: \(seconds)")
   }
   @Test(.long) func aLongerQueueAndARestartOfTheServerDoNotHelp() throws {
     let longer = try Self.stalled("queue_cap 1000", until: "30s")
