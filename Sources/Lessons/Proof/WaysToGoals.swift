@@ -15,10 +15,12 @@ extension ProofWalk {
     let verbs = allowed.map(\.commands).flatMap { $0.isEmpty ? nil : $0 }
     var search = GoalSearch(
       goal, allowed: verbs, in: lesson, mostEvents: seeds.count * Self.eventsForEachSeed)
+    // The search often uses up its events, so the shortening has as many of its own.
+    var shortening = search
     let ways = seeds.compactMap { seed in search.way(seed).map { (seed: seed, commands: $0.commands) } }
     // To leave out what a way does not need takes many runs, so only the shortest one is made shorter.
     guard var shortest = ways.min(by: { $0.commands.count < $1.commands.count }) else { return }
-    search.shorten(&shortest.commands)
+    shortening.shorten(&shortest.commands)
     let text = CommandText(roster: lesson.scenario.roster)
     let count = shortest.commands.count == 1 ? "1 command" : "\(shortest.commands.count) commands"
     let found = "\(ways.count) of \(search.played) random runs reach it"
