@@ -159,7 +159,8 @@ struct ChaosVerb: ParsableCommand {
     let script = shrinking.script, description = shrinking.chaos.entry.schema.description
     let count = "\(script.commands.count) of \(shrinking.firstCount) commands"
     let file = "\(description.name)-\(shrinking.seed).script"
-    say("shrunk to \(count) in \(shrinking.runs) runs:")
+    let remark = script.commands.isEmpty ? ", so it breaks without any fault" : ""
+    say("shrunk to \(count) in \(shrinking.runs) runs\(remark):")
     say("cat >\(file) <<'END'")
     for line in ScriptText.print(script, text: CommandText(roster: shrinking.chaos.roster)) { say(line) }
     say("END")

@@ -33,8 +33,14 @@ struct InspectVerb: ParsableCommand {
     say("Timers: " + schema.timers.joined(separator: " "))
     if !schema.ownFaults.isEmpty { say("Faults of its own: " + schema.ownFaults.joined(separator: ", ")) }
     let promises = schema.guarantees
-    say("\nPromises" + (promises.sentences.isEmpty ? ": none" : ""))
-    for sentence in promises.sentences { say("  \(sentence)") }
+    if promises.sentences.isEmpty { say("\nPromises: none") }
+    for (when, sentences) in [
+      ("at every moment", promises.invariants + promises.historyGuarantees.map(\.promise)),
+      ("once all faults are over", promises.eventualInvariants + promises.progressProperties.map(\.promise)),
+    ] where !sentences.isEmpty {
+      say("\nPromises, \(when)")
+      for sentence in sentences { say("  \(sentence)") }
+    }
     say("Survives: " + promises.survives.map(\.rawValue).joined(separator: " "))
     list("Numbers of the run", schema.globals.map { ("\($0.name): \($0.type.word)", $0.sentence) })
     list("Charts", schema.series.map { ("\($0.name) in \($0.chart)", $0.sentence) })
@@ -87,7 +93,7 @@ extension ValueType {
     case .node: "node"
     case .clock: "clock"
     case .any: "any value"
-    case .symbol(let words): words.joined(separator: " | ")
+    case .symbol(let words): words.isEmpty ? "none in this system" : words.joined(separator: " | ")
     case .list(let element): "list of \(element.word)"
     }
   }

@@ -23,7 +23,8 @@ struct NewSystem: ParsableCommand {
   func run() throws {
     do throws(NewSystemError) {
       let copy = try SystemCopy(name: name, checkout: folder)
-      for path in try copy.write() { say(shownPath(path)) }
+      for path in try copy.write() { say("wrote   \(shownPath(path))") }
+      say("changed \(shownPath(copy.catalogPath))")
       say("\nWhat to run next, in the folder of the checkout:")
       for command in copy.commands { say("  \(command)") }
     } catch { throw error.status.error(error.description) }
@@ -54,6 +55,7 @@ struct SystemCopy {
     type = name.split(separator: "-").map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
   }
 
+  var catalogPath: String { inCheckout(Self.catalog) }
   private var lessonPath: String { "\(Self.chapter.folder)/\(name).lesson.md" }
   private func inCheckout(_ path: String) -> String { checkout == "." ? path : "\(checkout)/\(path)" }
   private func renamed(_ text: String) -> String {
@@ -72,7 +74,7 @@ struct SystemCopy {
   }
 
   /// Writes all files, or none if one of them exists already.
-  /// - Returns: their paths.
+  /// - Returns: the paths of the new files.
   func write() throws(NewSystemError) -> [String] {
     let system = try read(Self.modelPath), tests = try read(Self.modelTests)
     let catalog = try catalogWithLine()
@@ -90,11 +92,11 @@ struct SystemCopy {
       try FileManager.default.createDirectory(
         atPath: inCheckout(Self.chapter.folder), withIntermediateDirectories: true)
       for file in files { try TextFile.create(file.path, renamed(file.text)) }
-      try catalog.write(toFile: inCheckout(Self.catalog), atomically: true, encoding: .utf8)
+      try catalog.write(toFile: catalogPath, atomically: true, encoding: .utf8)
     } catch let error as TextFileError { throw .file(error) } catch {
       throw .file(.cannotWrite(checkout, reason: String(cString: strerror(errno))))
     }
-    return files.map(\.path) + [inCheckout(Self.catalog)]
+    return files.map(\.path)
   }
 
   private func read(_ path: String) throws(NewSystemError) -> String {

@@ -28,6 +28,13 @@ import Testing
     #expect(result.code == 1 && result.output.contains("no photo is lost"))
   }
 
+  @Test func aPromiseThatBreaksWithoutAnyFaultIsSaidToDoSo() throws {
+    // The token is sent again before its confirmation can be back.
+    let result = try Program().run(
+      "chaos", "token-ring", "--set", "check=off", "--set", "hold=10ms", "--seeds", "0")
+    #expect(result.code == 1 && result.output.contains("so it breaks without any fault:"), "\(result.output)")
+  }
+
   /// What is printed between `shrunk to` and the command for the screen.
   private func block(_ lines: [String]) throws -> [String] {
     let start = try #require(lines.firstIndex { $0.hasPrefix("shrunk to ") }, "\(lines)")

@@ -25,9 +25,16 @@ import Testing
     #expect(rows.count == result.outputLines.count && rows.allSatisfy { $0["title"] is String })
   }
 
+  @Test func inspectSaysWhenEachPromiseHolds() throws {
+    let output = try Program().run("inspect", "token-ring").output
+    #expect(output.contains("Promises, at every moment\n  at most one station holds the token\n"))
+    #expect(output.contains("Promises, once all faults are over\n  the token arrives somewhere"))
+  }
+
   @Test func inspectPrintsWhatTextMayName() throws {
     let result = try Program().run("inspect", "ping-stream")
     #expect(result.code == 0 && result.output.contains("received"))
+    #expect(result.output.contains("kind: none in this system"), "it has no requests")
     let unknown = try Program().run("inspect", "ping-steam")
     #expect(unknown.code == 64)
     let words = "netsplit: no system \"ping-steam\"; did you mean \"ping-stream\"?"
