@@ -101,7 +101,7 @@ import Wording
         let inside = Rect(size).inset(by: 1), lines = pane.cache.lines(of: pane, inside: inside)
         let sign = theme.glyph(.wall)
         let word = lines.cutInside.map { Rect(x: $0.x, y: $0.y, width: 5, height: 1) }
-        for cell in lines.wallCells where word?.contains(cell) != true {
+        for cell in lines.wallCells where word?.contains(cell) != true && !lines.cardCells.contains(cell) {
           #expect(canvas[cell].scalar == sign, "\(count) at \(size): \(cell)\n\(text)")
         }
         // In the smallest room without the words for them.
@@ -112,6 +112,26 @@ import Wording
         let isLettered = text.contains("n1 I") && text.contains("n\(count) II")
         #expect(isSaid || isLettered, "\(count) at \(size)\n\(text)")
       }
+    }
+  }
+
+  @Test func `where the rows of cards touch, no wall parts two of one side, and losses are still seen`()
+    throws
+  {
+    // Two rows of cards fill the room, as they do above a lesson at 80x24.
+    let pane = DiagramPane(Self.scene(3, [[0, 3], [1, 2, 4]]), theme: Theme()), size = Size(80, 8)
+    let canvas = DiagramTests.draw(pane, size), text = Golden.text(canvas)
+    let lines = pane.cache.lines(of: pane, inside: Rect(size).inset(by: 1))
+    let wall = try #require(lines.wall), upper = try #require(lines.arrangement.cards[0])
+    try #require(lines.arrangement.cards[2]?.y == upper.maxY, "the cards must touch\n\(text)")
+    #expect(wall.isStone(Point(upper.x, upper.maxY - 1)), "it runs behind n1's edge\n\(text)")
+    #expect(lines.path(Direction(NodeID(1), NodeID(2)))?.crossing(wall) == nil, "\(text)")
+    for (from, to) in [(0, 1), (1, 0), (0, 2), (2, 0)] {
+      let direction = Direction(NodeID(from), NodeID(to))
+      let path = try #require(lines.path(direction)), stop = try #require(lines.stop(on: direction))
+      let end = path.spot(at: stop)
+      #expect(canvas[end.cell].scalar == pane.theme.glyph(.lost), "from \(from) to \(to)\n\(text)")
+      #expect(wall.side(of: end) == (from == 0 ? 0 : 1), "from \(from) to \(to)\n\(text)")
     }
   }
 

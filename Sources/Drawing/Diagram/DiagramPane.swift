@@ -172,7 +172,10 @@ package struct DiagramPane: Pane {
         + side.compactMap { arrangement.cards[$0.index] }
     }
     guard arrangement.isCrowd else {
-      return Wall(between: cards, links: scene.sides.map { links(within: $0, arrangement) }, in: room)
+      let links = scene.sides.map { self.links(within: $0, arrangement) }
+      // The box of a region lies under the wall, so the wall cannot run behind its edge.
+      return arrangement.regions.isEmpty
+        ? Wall.clearest(between: cards, links: links, in: room) : Wall(between: cards, links: links, in: room)
     }
     // The card beside the cells is on no side.
     let columns = arrangement.selected.map { $0.x - room.x - 1 } ?? room.width

@@ -35,7 +35,8 @@ package final class Lines {
   /// Where the word fits into a level piece of a wall that does not reach the upper edge.
   var cutInside: Point? {
     guard let wall, cutOver == nil else { return nil }
-    return wallCells.last { last in (-8...0).allSatisfy { wall.isStone(Point(last.x + $0, last.y)) } }
+    func isSeen(_ cell: Point) -> Bool { wall.isStone(cell) && !cardCells.contains(cell) }
+    return wallCells.last { last in (-8...0).allSatisfy { isSeen(Point(last.x + $0, last.y)) } }
       .map { Point($0.x - 6, $0.y) }
   }
 
@@ -89,6 +90,15 @@ package final class Lines {
     if arrangement.isCrowd { return Path(from: a, to: b, inCrowdOf: room) }
     let others = arrangement.cards.filter { $0.key != direction.from.index && $0.key != direction.to.index }
     return Path(from: a, to: b, around: others.map(\.value), in: room)
+      .moved(start: aboveWall(a, towards: b), end: aboveWall(b, towards: a))
+  }
+  /// Where a way downwards leaves a card whose lower edge stands in the wall; nil for all other ways.
+  ///
+  /// It leaves at the side, because a message must be seen before the wall stops it.
+  private func aboveWall(_ card: Rect, towards other: Rect) -> Spot? {
+    let x = other.centre.x < card.centre.x ? card.x : card.maxX - 1
+    guard let wall, wall.isStone(Point(x, card.maxY - 1)), other.y >= card.maxY else { return nil }
+    return Spot(Double(x == card.x ? x - 1 : x + 1) + 0.5, Double(card.maxY - 2) + 0.5)
   }
 
   /// The dots of the way between two cards, one of `every` where it is thin.

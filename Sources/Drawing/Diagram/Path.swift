@@ -114,6 +114,9 @@ struct Path {
     spots[0] = Self.exit(spots[0], spots[1], source)
     let last = spots.count - 1
     spots[last] = Self.exit(spots[last], spots[last - 1], target)
+    measure()
+  }
+  private mutating func measure() {
     length = zip(spots, spots.dropFirst()).reduce(0) { $0 + $1.0.distance(to: $1.1) }
     if spots.count == 2 { straight = Self.arrow(from: spots[0], to: spots[1]) }
   }
@@ -146,6 +149,14 @@ struct Path {
   private static func arrow(from a: Spot, to b: Spot) -> Glyph {
     if abs(b.x - a.x) >= abs(b.y - a.y) * 1.6 { return b.x >= a.x ? .arrowRight : .arrowLeft }
     return b.y >= a.y ? .arrowDown : .arrowUp
+  }
+  /// The same way with other ends; nil leaves an end where it is.
+  func moved(start: Spot?, end: Spot?) -> Path {
+    var copy = self
+    if let start { copy.spots[0] = start }
+    if let end { copy.spots[spots.count - 1] = end }
+    copy.measure()
+    return copy
   }
   var reversed: Path {
     var copy = self

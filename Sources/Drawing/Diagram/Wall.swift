@@ -55,6 +55,19 @@ struct Wall {
       return nil
     }
   }
+  /// A wall that leaves each side in one piece where that is possible.
+  ///
+  /// In a low room no row is free between the rows of cards. A wall around such a card would part two that
+  /// hear each other, so the wall rather runs behind the lower edge of the card's frame.
+  static func clearest(between sides: [[Rect]], links: [[(Spot, Spot)]], in room: Rect) -> Wall? {
+    let wall = Wall(between: sides, links: links, in: room)
+    guard wall?.splitsASide == true else { return wall }
+    let lower = sides.map { $0.map { $0.height >= 3 ? $0.split(bottom: 1).0 : $0 } }
+    guard let behind = Wall(between: lower, links: links, in: room), !behind.splitsASide else { return wall }
+    return behind
+  }
+  var splitsASide: Bool { Set(parts).count < parts.count }
+
   /// Whether a card is whole on its own side: where cards touch there is no room for a wall between them.
   private func holds(_ card: Rect, of side: Int) -> Bool {
     (card.y..<card.maxY).allSatisfy { y in
