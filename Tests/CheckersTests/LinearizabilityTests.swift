@@ -18,6 +18,19 @@ private func sentence(
 }
 
 @Suite struct LinearizabilityTests {
+  @Test(arguments: [("[99]", Verdict.ok), ("[7 99]", .ok), ("[]", .notOk)])
+  func appendsToALogThatNobodyAnsweredOrSawCostNoSearch(_ read: String, _ verdict: Verdict) throws {
+    func line(_ process: Int, _ type: String, _ function: String, _ value: String) -> String {
+      "{:process \(process), :type :\(type), :f :\(function), :value \(value)}\n"
+    }
+    let lost = (1...20).map { line($0, "invoke", "append", "\($0)") + line($0, "info", "append", "\($0)") }
+    let answered =
+      line(0, "invoke", "append", "99") + line(0, "ok", "append", "99") + line(0, "invoke", "read", "nil")
+      + line(0, "ok", "read", read)
+    let history = try HistoryText.read(lost.joined() + answered)
+    #expect(try Linearizability.check(history, model: .log, within: Bounds(steps: 100)).verdict == verdict)
+  }
+
   @Test func aStaleReadIsToldByTheWriteThatItMissed() throws {
     let told = try sentence(
       .register,

@@ -68,7 +68,8 @@ struct CheckOptions {
     var keys = Interner<Value?>()
     // Operations of which nobody knows what they did. One without a key may have been on any key.
     let unclear = history.calls.indices.filter { history.calls[$0].isUnclear }
-    for (index, call) in history.calls.enumerated() where !call.isUnclear {
+    let isUnseen = (model(nil) as? Register)?.unseenAppends(in: history)
+    for (index, call) in history.calls.enumerated() where !call.isUnclear && isUnseen?[index] != true {
       let number = keys.number(of: call.key)
       if number == parts.count { parts.append(Part(key: call.key, model: model(call.key))) }
       try parts[number].append(call, index: index)

@@ -15,6 +15,23 @@ extension Register {
     }
   }
 
+  /// Returns for each operation whether the search can leave it out: an append without an answer, whose value
+  /// no read has seen.
+  ///
+  /// A read returns the whole list, so such an append came after all reads or never. Left in, n of them make
+  /// the search try n! lists.
+  func unseenAppends(in history: History) -> [Bool] {
+    let actions = history.calls.map { name == .log ? try? logAction(of: $0) : nil }
+    var seen = Interner<Value>()
+    for case .read(.list(let values)?)? in actions {
+      for value in values { _ = seen.number(of: value) }
+    }
+    return zip(history.calls, actions).map { call, action in
+      guard call.outcome == .unknown, case .append(let value)? = action else { return false }
+      return seen.find(value) == nil
+    }
+  }
+
   func appended(_ value: Value, to state: Value) -> Value? {
     guard case .list(let values) = state else { return nil }
     return .list(values + [value])
