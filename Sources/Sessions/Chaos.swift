@@ -78,6 +78,7 @@ package struct Chaos: Sendable {
       of: run.world, demandsProgress: demandsProgress, demandsOrder: demandsOrder, within: bounds)
     guard let violation = verdict.violations.first else {
       if let stop = run.world.stopReason { throw .tooLarge(stop.sentence(in: roster)) }
+      if let reason = verdict.orderObstacle, !bounds.isTimeOver() { throw .undecided(reason) }
       return nil
     }
     if let promise = promiseBrokenAnyway(with: seed, violation) {
@@ -125,6 +126,8 @@ package enum ChaosObstacle: Error, Equatable, Sendable, CustomStringConvertible 
   case tooShort(PlanTooShort)
   /// The run became too large; the sentence says what to do.
   case tooLarge(String)
+  /// The search for an order of the operations has no result, for this reason.
+  case undecided(String)
   /// These parameters cannot work together: the system breaks the promise without any fault.
   case dials([String], promise: String)
 
@@ -132,6 +135,8 @@ package enum ChaosObstacle: Error, Equatable, Sendable, CustomStringConvertible 
     switch self {
     case .tooShort(let error): error.description
     case .tooLarge(let sentence): sentence
+    case .undecided(let reason):
+      "it is not known whether the run is linearizable: \(reason); a shorter run is easier to check"
     case .dials(let dials, let promise):
       dials.joined(separator: " and ") + " cannot work " + (dials.count == 1 ? "here" : "together")
         + ": even without a fault this does not hold: \(promise)"

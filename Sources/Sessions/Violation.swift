@@ -40,6 +40,8 @@ package struct RunVerdict: Equatable, Sendable {
   package private(set) var violations: [Violation] = []
   /// The reasons why a promise could not be checked, one sentence each.
   package private(set) var obstacles: [String] = []
+  /// The one of them that says why the search for an order of the operations has no result.
+  package private(set) var orderObstacle: String?
 
   /// - Parameters:
   ///   - demandsProgress: Whether the run ends with a healed network and a settled system. Then all clients
@@ -72,7 +74,8 @@ package struct RunVerdict: Equatable, Sendable {
   /// Checks that each key is linearizable.
   private mutating func judgeOrder(_ world: any World, within bounds: Bounds) {
     let (history, report) = Linearizability.check(world.history, of: world, within: bounds)
-    if let obstacle = report.obstacle { obstacles.append(obstacle) }
+    orderObstacle = report.obstacle
+    if let orderObstacle { obstacles.append(orderObstacle) }
     guard let finding = report.findings.first, let stuck = finding.linearization?.stuck else { return }
     let time = history.calls[stuck].returnedTime.map { Instant(microseconds: $0 / 1_000) } ?? world.now
     violations.append(

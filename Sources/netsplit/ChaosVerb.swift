@@ -148,7 +148,11 @@ struct ChaosVerb: ParsableCommand {
     do {
       return try chaos.failure(of: seed, within: bounds)
     } catch {
-      let status: ExitStatus = if case .tooLarge = error { .unknown } else { .usage }
+      let status: ExitStatus =
+        switch error {
+        case .tooLarge, .undecided: .unknown
+        case .tooShort, .dials: .usage
+        }
       throw status.error("seed \(seed): \(error)")
     }
   }

@@ -40,7 +40,7 @@ struct RunVerb: ParsableCommand {
     if json { try printJSON(report) } else { report.print() }
     if !verdict.violations.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     if let stop = world.stopReason { throw ExitStatus.unknown.error(stop.sentence(in: world.roster)) }
-    if let obstacle = verdict.obstacles.first, !progress, faults == nil {
+    if let obstacle = verdict.orderObstacle {
       throw ExitStatus.unknown.error("--linearizable: not known: \(obstacle)")
     }
     if let obstacle = verdict.obstacles.first {

@@ -26,6 +26,15 @@ import Testing
     }
   }
 
+  @Test func aRunWhoseOrderIsNotKnownDoesNotCountAsOneThatKeptItsPromises() throws {
+    let chaos = Chaos(
+      try Catalog.netsplit.entry(named: "heartbeat-failover"),
+      settings: [.set(parameter: "rule", to: .text("majority"))], demandsOrder: true)
+    #expect(try chaos.failure(of: 6) == nil)
+    let error = #expect(throws: ChaosObstacle.self) { try chaos.failure(of: 6, within: Bounds(steps: 1)) }
+    #expect(error?.description.hasPrefix("it is not known whether the run is linearizable") == true)
+  }
+
   @Test(.long) func aMajorityOfHeirsGivesAnOrderUnderEveryFaultThatItSurvives() throws {
     #expect(try brokenOrders(chaos("heartbeat-failover", [("rule", .text("majority"))]), seeds: 0..<20) == 0)
   }
