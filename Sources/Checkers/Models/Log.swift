@@ -16,12 +16,13 @@ extension Register {
   }
 
   /// Returns for each operation whether the search can leave it out: an append without an answer, whose value
-  /// no read has seen.
+  /// no read has seen. Returns nil if this register is no log.
   ///
   /// A read returns the whole list, so such an append came after all reads or never. Left in, n of them make
   /// the search try n! lists.
-  func unseenAppends(in history: History) -> [Bool] {
-    let actions = history.calls.map { name == .log ? try? logAction(of: $0) : nil }
+  func unseenAppends(in history: History) -> [Bool]? {
+    guard name == .log else { return nil }
+    let actions = history.calls.map { try? logAction(of: $0) }
     var seen = Interner<Value>()
     for case .read(.list(let values)?)? in actions {
       for value in values { _ = seen.number(of: value) }
