@@ -101,7 +101,7 @@ import Wording
         let inside = Rect(size).inset(by: 1), lines = pane.cache.lines(of: pane, inside: inside)
         let sign = theme.glyph(.wall)
         let word = lines.cutInside.map { Rect(x: $0.x, y: $0.y, width: 5, height: 1) }
-        for cell in lines.wallCells where word?.contains(cell) != true && !lines.cardCells.contains(cell) {
+        for cell in lines.wallCells where word?.contains(cell) != true {
           #expect(canvas[cell].scalar == sign, "\(count) at \(size): \(cell)\n\(text)")
         }
         // In the smallest room without the words for them.
