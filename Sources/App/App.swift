@@ -445,7 +445,9 @@ package struct App {
 
   private mutating func backToMenu(_ status: String?) {
     close()
-    let item = menu.selectedItem
+    var item = menu.selectedItem
+    // The lesson may have been opened from the command line, or from the lesson before it.
+    if let run = play?.lesson, !run.isTestOut { item = .lesson(id: run.lesson.header.id) }
     let isTrackOnly = menu.isTrackOnly
     menu = Menu(shelf: shelf, progress: progress, entries: files.entries())
     menu.offerReview(due: due.count)

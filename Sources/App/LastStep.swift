@@ -74,7 +74,7 @@ struct LastStep {
     return changed.isEmpty ? nil : "Now \(changed.prefix(3).joined(separator: ", "))."
   }
 
-  /// `It answers have epoch=2.`, `It sends log, heartbeat to n1, n3.`
+  /// `It answers ack epoch=2.`, `It sends syncLog, heartbeat to n1, n3.`
   private func sent(by head: TraceView) -> String? {
     let sends = lines.dropFirst().filter { $0.kind == .send && $0.node == head.node && $0.other != nil }
     guard let first = sends.first, let node = head.node else { return nil }

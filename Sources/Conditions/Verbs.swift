@@ -5,7 +5,9 @@ import Engine
 package enum ViewVerb: String, CaseIterable, Sendable {
   case play, pause, speed, step
   case stepBack = "step back"
-  case seek, mark, undo, redo, reset, select, focus, zoom, view, label, fog, bookmark, next, previous, answer
+  case seek, mark, undo, redo, reset, select, focus, zoom, view, label
+  case fog = "node-view"
+  case bookmark, next, previous, answer
   case hint, replay, compare, chaos, copy, lessons, help, quit, why, find, filter
   case saveScenario = "save-scenario", saveRun = "save-run"
   case scale, order, snapshot, note
@@ -34,4 +36,9 @@ package enum Verbs {
   package static let all = world + ViewVerb.allCases.filter { $0 != .set }.map(\.name)
   /// What `did(...)` may name.
   package static let noted = world + ViewVerb.allCases.filter(\.isNoted).map(\.name)
+
+  /// The command as a learner types it: `step back` for `step_back`, `node-view` for `node_view`.
+  package static func typed(_ name: String) -> String {
+    ViewVerb.allCases.first { $0.name == name }?.rawValue ?? name
+  }
 }

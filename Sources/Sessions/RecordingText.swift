@@ -20,7 +20,7 @@ package enum RecordingText {
     case .redo: "redo"
     case .bookmark(let name, let position): (position.map { "\($0.text) " } ?? "") + "bookmark \(name)"
     case .claim(let claim): claim.text
-    case .fog(let node): "fog \(node ?? "off")"
+    case .fog(let node): "node-view \(node ?? "off")"
     case .reached(let position): "\(position.text) reached"
     case .end(let position, let digest): "\(position.text) end \(digest.text)"
     }
@@ -118,11 +118,12 @@ struct RecordingReader {
     guard hasHeader else { return try readHeader(&reader) }
     guard let first = reader.peek else { return }
     let start = reader
-    switch reader.take(anyOf: ["lesson", "run", "undo", "redo", "bookmark", "fog"] + Claim.verbs) {
+    let words = ["lesson", "run", "undo", "redo", "bookmark", "node-view", "fog"] + Claim.verbs
+    switch reader.take(anyOf: words) {
     case "lesson": try readLesson(&reader)
     case "run": try readRun(&reader)
     case "bookmark": try readBookmark(&reader, at: nil, start)
-    case "fog": try readFog(&reader)
+    case "node-view", "fog": try readFog(&reader)
     case let word? where Claim.verbs.contains(word):
       var claim = start
       recording.claims.append(try Claim(&claim))
@@ -183,7 +184,7 @@ struct RecordingReader {
     (recording.claims, recording.wasFogged) = ([], false)
   }
 
-  /// Parses `fog n3` or `fog off`.
+  /// Parses `node-view n3` or `node-view off`. Older recordings call it `fog`.
   private mutating func readFog(_ reader: inout TokenReader) throws(Diagnostic) {
     let node = try reader.name("a node, or off").text
     recording.fog = node == "off" ? nil : node
@@ -290,7 +291,7 @@ struct RecordingReader {
     case "end": try readEnd(&reader, position, word)
     case "bookmark": try readBookmark(&reader, at: position, start)
     default:
-      if let word, !CommandText.names.contains(word.text) {
+      if let word, !CommandText.isCommand(word.text) {
         let names = ["reached", "end", "bookmark"] + CommandText.names
         throw reader.unexpected("reached, end, bookmark or a command", among: names)
       }

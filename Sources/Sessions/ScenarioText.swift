@@ -95,7 +95,7 @@ package struct ScenarioReader {
 
   private mutating func readCommand(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic) {
     let isTimed = TimedText.begins(reader)
-    if !isTimed, let token = reader.peek, !CommandText.names.contains(token.text) || token.kind != .bare {
+    if !isTimed, let token = reader.peek, !CommandText.isCommand(token.text) || token.kind != .bare {
       let names = ScenarioReader.statements + CommandText.names
       throw reader.unexpected("a statement or a command (\(names.joined(separator: ", ")))", among: names)
     }

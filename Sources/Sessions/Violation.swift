@@ -120,7 +120,7 @@ extension World {
     Violation(promise: promise, time: time ?? now, cause: cause, roster: roster)
   }
 
-  /// Returns the event that broke a promise, such as `n2 received n1>n2 log#3`; nil if no event did.
+  /// Returns the event that broke a promise, such as `n2 received n1>n2 syncLog#3`; nil if no event did.
   private func event(before violation: Int) -> TraceView? {
     let time = traceEvent(violation).time
     for index in stride(from: violation - 1, through: 0, by: -1) {

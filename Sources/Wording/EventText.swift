@@ -76,7 +76,8 @@ extension LossReason {
   package var label: String {
     switch self {
     case .chance: "at random"
-    case .cut, .kindCut, .partition: "cut"
+    case .cut, .kindCut: "cut"
+    case .partition: "partition"
     case .receiverDown: "down"
     case .receiverCrashed: "crashed"
     case .dropped: "dropped"

@@ -3,7 +3,7 @@ import Sessions
 
 /// The text that says how a run violated a guarantee of its system.
 extension Violation {
-  /// The whole sentence, such as `at 5.2s, as n2 received n1>n2 log#3: broken promise: ...`.
+  /// The whole sentence, such as `at 5.2s, as n2 received n1>n2 syncLog#3: broken promise: ...`.
   package var sentence: String { "\(circumstances): guarantee violated: \(promise)" }
 
   private var circumstances: String {
@@ -31,7 +31,7 @@ extension Violation {
     }
   }
 
-  /// The text of an event, such as `n2 received n1>n2 log#3`; nil if it is no event of a node.
+  /// The text of an event, such as `n2 received n1>n2 syncLog#3`; nil if it is no event of a node.
   private func text(_ event: TraceView) -> String? {
     guard let node = event.node.map(roster.name) else { return nil }
     switch event.content {

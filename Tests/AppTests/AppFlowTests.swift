@@ -32,8 +32,10 @@ import Testing
 
   /// Lines as they are typed; those that end in a blank are left open for what comes next.
   private static let lines = [
-    "crash n1", "op c read greeting", "op west write cart book", "seek 2s", "seek -1s", "seek end", "fog n2",
-    "fog off", "bookmark a", "replay a as b with set rule majority", "compare a b", "compare off", "chaos 1",
+    "crash n1", "op user read greeting", "op west write cart book", "seek 2s", "seek -1s", "seek end",
+    "node-view n2",
+    "node-view off", "bookmark a", "replay a as b with set rule majority", "compare a b", "compare off",
+    "chaos 1",
     "chaos seed 3", "é\u{301}x", "set rule majority", "set theme light", "set glyphs ascii", "set motion off",
     "set speed 1/4", "set mouse off", "set mouse on", "set lang de", "filter node n2 kind receive",
     "filter off", "find vote", "find next", "why", "why g1", "copy", "view space-time", "view charts",

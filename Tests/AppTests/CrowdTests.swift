@@ -110,7 +110,7 @@ import Testing
     }
   }
   @Test func `behind fog the signs say what the selected node holds of the others`() throws {
-    let play = try play(24, Size(80, 24), "seek 1s", "crash n5", "seek 12s", "fog n7")
+    let play = try play(24, Size(80, 24), "seek 1s", "crash n5", "seek 12s", "node-view n7")
     let text = try cluster(play)
     #expect(text.contains("n5 D") && text.contains("D dead 1") && !text.contains("×"), "\(text)")
   }

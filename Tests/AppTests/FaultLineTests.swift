@@ -9,9 +9,9 @@ import Testing
 
 /// Faults on the command line: what may be left out, what is offered, what the screen then says.
 @Suite struct FaultLineTests {
-  /// A store at 130 ms: n1 has copied a write to n2 and n3.
+  /// A store at 130 ms: n1 has replicated a write to n2 and n3.
   private func play() throws -> Play {
-    let lines = ["system replicated-kv", "seed 5", "100ms op c write greeting bye"]
+    let lines = ["system replicated-kv", "seed 5", "100ms op user write greeting bye"]
     var session = Session(try ScenarioText.read(lines, systems: .netsplit))
     session.advance(by: .milliseconds(130))
     return Play(session)
@@ -25,14 +25,14 @@ import Testing
     ("select n2", "slow 10", "slow n2 10"), ("select n2", "freeze for 3s", "freeze n2 for 3s"),
     ("select n2", "clock -2s drift 50ppm", "clock n2 -2s drift 50ppm"),
     ("select n1", "fire retry", "fire n1 retry"), ("select n2", "crash n3 torn", "crash n3 torn"),
-    ("select n1>n3", "cut", "cut n1>n3"), ("select n1>n3", "cut kind copy", "cut n1>n3 kind copy"),
-    ("select n1>n3", "mend kind copy", "mend n1>n3 kind copy"),
+    ("select n1>n3", "cut", "cut n1>n3"), ("select n1>n3", "cut kind replicate", "cut n1>n3 kind replicate"),
+    ("select n1>n3", "restore kind replicate", "restore n1>n3 kind replicate"),
     ("select n1>n3", "clog for 3s", "clog n1>n3 for 3s"),
     ("select n1>n3", "link exponential 10ms", "link n1>n3 exponential 10ms"),
     ("select n1>n3", "link 200ms loss 5%", "link n1>n3 200ms loss 5%"),
     ("select n1>n3", "link all 20ms", "link all 20ms"),
     ("select n1>n3", "clog n2-n3 for 3s", "clog n2-n3 for 3s"),
-    ("select message", "corrupt", "corrupt n1>n2 copy#1"), ("select n2", "crash n9", "crash n9"),
+    ("select message", "corrupt", "corrupt n1>n2 replicate#1"), ("select n2", "crash n9", "crash n9"),
     ("select n2", "heal", "heal"), ("select n2", "cut", "cut"),
   ])
   func `what a command is without means what is selected`(_ selected: String, _ line: String, _ full: String)
@@ -71,20 +71,20 @@ import Testing
     let play = try play()
     #expect(completions("crash n2 ", play) == ["wipe", "unsynced", "torn"])
     #expect(completions("cut n1>n2 ", play) == ["kind"])
-    #expect(completions("mend n1>n2 kind cop", play) == ["copy", "copied"])
+    #expect(completions("restore n1>n2 kind repli", play) == ["replicate"])
     #expect(
       completions("clog n1", play) == ["n1>n2", "n1>n3"] && completions("clog n1>n2 ", play) == ["for"])
     #expect(completions("link all p", play) == ["pareto"])
-    #expect(completions("corrupt ", play) == ["n1>n2 copy#1", "n1>n3 copy#1"])
+    #expect(completions("corrupt ", play) == ["n1>n2 replicate#1", "n1>n3 replicate#1"])
     #expect(completions("fire n1 ", play) == ["retry"])
     for verb in CommandText.names { #expect(completions(String(verb.dropLast()), play).contains(verb)) }
   }
 
   @Test(arguments: [
     ("clog n1>n3 for 3s", "Messages on n1>n3 queue up for 3.0 s. Press P to clear the clog."),
-    ("cut n1>n3 kind copy", "No copy gets through n1>n3 anymore."),
-    ("mend n1>n3 kind copy", "Every copy gets through n1>n3 again."),
-    ("corrupt n1>n2 copy#2", "n1>n2 copy#2 will be corrupted in transit."),
+    ("cut n1>n3 kind replicate", "No replicate gets through n1>n3 anymore."),
+    ("restore n1>n3 kind replicate", "Every replicate gets through n1>n3 again."),
+    ("corrupt n1>n2 replicate#2", "n1>n2 replicate#2 will be corrupted in transit."),
     ("crash n2 unsynced", "n2 is down, and its last write never reached the disk."),
     ("crash n2 torn", "n2 is down, and its last write is only partly on disk."),
     ("link all pareto 1ms alpha 2.5", "From now on all links take pareto 1 ms alpha 2.5."),
@@ -98,9 +98,10 @@ import Testing
 
   @Test func `a damaged message says what it says now, and undo makes it whole`() throws {
     var play = try play()
-    _ = play.run(line: "corrupt n1>n2 copy#1")
+    _ = play.run(line: "corrupt n1>n2 replicate#1")
     let message = try #require(play.world.flights.first)
-    #expect(message.isCorrupt && play.status == "n1>n2 copy#1 is corrupted. It now says \(message.payload).")
+    #expect(message.isCorrupt)
+    #expect(play.status == "n1>n2 replicate#1 is corrupted. It now says \(message.payload).")
     _ = play.run(line: "undo")
     #expect(play.world.flights.first.map { $0.isCorrupt } == false)
   }

@@ -29,7 +29,7 @@ import Wording
     for line in commands { try session.submit(try session.text.parse(line)) }
     session.advance(by: .milliseconds(milli - 900))
     var play = Play(session)
-    _ = play.run(line: "fog \(alone)")
+    _ = play.run(line: "node-view \(alone)")
     return play
   }
 
@@ -135,7 +135,7 @@ import Wording
       if let line { try session.submit(try session.text.parse(line)) }
       session.advance(by: .milliseconds(1))
       var play = Play(session)
-      _ = play.run(line: "fog n2")
+      _ = play.run(line: "node-view n2")
       return play
     }
     // A command in both: that there is something to undo is the learner's knowledge.
@@ -155,7 +155,7 @@ import Wording
     session.advance(by: .seconds(2))
     var play = Play(session)
     #expect(Self.screen(play, Size(100, 30)).rows[0].contains("00:02.000"))
-    _ = play.run(line: "fog n2")
+    _ = play.run(line: "node-view n2")
     #expect(Self.screen(play, Size(100, 30)).rows[0].contains("00:02.400"))
     play.followPanels()
     let last = try #require(play[EventsPanel.self].eventUnderCursor(in: play))

@@ -26,7 +26,7 @@ import Testing
 
   private static let openers = [
     "i", "a", "m", "K", "e", "R", "p", "?", "ctrl-p", "t", "y", "V", ":view charts", ":view runs",
-    ":view tape", ":view gantt", ":view bars", ":view matrix", ":view curve", ":view dials", ":view logs",
+    ":view tape", ":view gantt", ":view bars", ":view matrix", ":view curve", ":view settings", ":view logs",
     ":view deliveries", ":view history", ":focus inspector", ":focus timeline", ":filter kind receive",
   ]
   private static let moves = [

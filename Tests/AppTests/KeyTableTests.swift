@@ -61,7 +61,7 @@ import Testing
 
   /// A world in which the examples of the table make sense.
   private static let fitting = CommandText(
-    roster: Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "c1", near: "n1")]))
+    roster: Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "user", near: "n1")]))
 
   @Test(arguments: CommandTable.rows.map(\.command).filter { !$0.isEmpty })
   func `the command of every row is one`(_ line: String) throws {
@@ -77,7 +77,7 @@ import Testing
     "play", "pause", "speed 1/1000", "speed 60", "step", "step back", "seek start", "seek end", "seek 4s",
     "seek 1500ms", "seek +1s", "seek -20ms", "mark next", "mark previous", "undo", "redo", "reset step",
     "reset lesson", "reset all", "select n1", "select n1>n2", "select message", "focus lesson", "zoom",
-    "fog n3", "fog off", "bookmark my-run", "next", "previous", "answer 2 sure 3", "hint",
+    "node-view n3", "node-view off", "bookmark my-run", "next", "previous", "answer 2 sure 3", "hint",
     "replay alone as majority with set rule majority", "lessons", "help", "quit", "set glyphs ascii",
     "set theme mono", "view cluster", "view space-time", "view space-time turned", "view runs",
     "set stamps vector", "label before", "scale finer", "scale coarser", "scale usual",

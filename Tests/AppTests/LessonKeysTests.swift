@@ -127,6 +127,18 @@ import Testing
     #expect(play.selection == .node(NodeID(0)))
   }
 
+  @Test func `the partition picker shows where a client's number moves it`() throws {
+    var play = try LessonPagesTests.play("05-consensus/25-split-brain", step: "break") { $0.goal != nil }
+    play.size = Size(80, 24)
+    Self.press("p1", &play)
+    #expect(play.status.hasPrefix("Moved n1 across along with west."), "\(play.status)")
+    Self.press("4", &play)
+    #expect(play.painting?.sides[NodeID(3)] == 0 && play.status.hasPrefix("Moved west back."))
+    Self.press("4", &play)
+    let screen = Golden.text(play.drawn())
+    #expect(play.painting?.sides[NodeID(3)] == 1 && !screen.contains("side …"), "\(screen)")
+  }
+
   // MARK: Time
 
   @Test func `nobody waits more than ten seconds before a picture that stands still`() throws {

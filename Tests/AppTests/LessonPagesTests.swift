@@ -181,6 +181,6 @@ import Wording
       Issue.record("nothing to choose")
       return
     }
-    #expect(!choice.rows.isEmpty && choice.rows.allSatisfy { $0.line.hasPrefix("op c ") })
+    #expect(!choice.rows.isEmpty && choice.rows.allSatisfy { $0.line.hasPrefix("op app ") })
   }
 }

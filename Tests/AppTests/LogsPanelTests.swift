@@ -114,7 +114,7 @@ import Testing
 
   @Test func `in fog a node sees its own log alone`() throws {
     var play = try Self.parted(Size(80, 24))
-    _ = play.run(line: "fog n1")
+    _ = play.run(line: "node-view n1")
     let rows = try Self.panel(play).rows
     #expect(rows.contains { $0.count(of: "cart=book") == 1 } && !rows.contains { $0.contains("lamp") })
     #expect(!rows.contains { $0.contains("≠2") || $0.contains("╳") }, "\(rows)")

@@ -81,6 +81,6 @@ import Testing
     #expect(learner.type("card") == ["Finish the lesson to see its reference card."])
     #expect(learner.takeLesson())
     let told = learner.type("card")
-    #expect(told.contains("Questions") && told.contains("  100ms op c read greeting"), "\(told)")
+    #expect(told.contains("Questions") && told.contains("  100ms op user read greeting"), "\(told)")
   }
 }

@@ -36,6 +36,13 @@ import Testing
     #expect(app.play?.following?.request == .openLesson("what-is-a-distributed-system", step: nil))
   }
 
+  @Test func `quitting a lesson that wasn't opened from the menu selects it there`() throws {
+    var app = AppFlowTests.Home().app()
+    try app.open(lesson: "clock-skew")
+    _ = app.update(.character("q"))
+    #expect(app.isInMenu && app.menu.selectedItem == .lesson(id: "clock-skew"))
+  }
+
   @Test func `who writes a lesson is not led to another one at its end`() throws {
     var app = AppFlowTests.Home().app()
     let first = try #require(app.shelf.entries.first)

@@ -62,6 +62,15 @@ import Testing
     for _ in 0..<200 { app.tick(.milliseconds(33)) }
     #expect(app.play?.lesson?.stage == .done)
   }
+  @Test(.long) func `Enter starts the test, and a second Enter runs it to its end`() throws {
+    var app = try chat()
+    for line in ["set bet nothing", "next"] { run(line, &app) }
+    press("enter", &app)
+    #expect(app.play?.isPlaying == true)
+    press("enter", &app)
+    while app.isWorking { app.work() }
+    #expect(app.play?.lesson?.step.id == "test-1" && app.play?.lesson?.stage == .done)
+  }
   @Test(.long) func `a design is still there when the lesson is opened again`() throws {
     var app = try chat()
     app.close()

@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Lessons
 import Sessions
@@ -59,7 +60,7 @@ final class PlainLearner {
     // A solution names what is looked at by the command's verb alone.
     let node = play.world.roster.nodes.last ?? ""
     let views = solution.views.map { view in
-      (view.position.instant, view.content == "fog" ? "fog \(node)" : view.content.replacing("_", with: " "))
+      (view.position.instant, view.content == "node_view" ? "node-view \(node)" : Verbs.typed(view.content))
     }
     let claims = solution.claims.map { ($0.position.instant, $0.content.text) }
     let bookmarks = solution.bookmarks.map { ($0.position.instant, "bookmark \($0.content)") }

@@ -73,7 +73,7 @@ import Testing
 
   @Test func `a listener is told the numbers of events, and labels two of them by these`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system", step: "act")
-    for line in ["op c write greeting moin", "seek 200ms"] { learner.type(line) }
+    for line in ["op user write greeting moin", "seek 200ms"] { learner.type(line) }
     let told = learner.type("events n1")
     #expect(told.first == "n1 1, at 0.000s: n1 starts." && told.count > 3, "\(told)")
     #expect(learner.type("events n9") == ["No node or client named \"n9\"; did you mean \"n1\"?"])
@@ -139,7 +139,9 @@ import Testing
 
   @Test func `an error is worded as in the prompt`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system", step: "act")
-    for line in ["crash n9", "seek", "op c", "partition n1", "fog n9", "answer 1", "crash n1 n2", "cut n1"] {
+    for line in [
+      "crash n9", "seek", "op user", "partition n1", "node-view n9", "answer 1", "crash n1 n2", "cut n1",
+    ] {
       var play = try #require(learner.play)
       _ = play.run(line: line)
       let expected = PlainText().lines(of: [play.status])
@@ -154,14 +156,14 @@ import Testing
 
   @Test func `a key of the screen does here what it does there, and lists are numbered`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system", step: "act")
-    #expect(learner.type("3").first?.hasPrefix("n3: role replica") == true)
+    #expect(learner.type("3").first?.hasPrefix("n3: role follower") == true)
     #expect(learner.type("V").contains { $0.hasPrefix("Showing only what n3 knows.") })
     #expect(learner.type("V").contains { $0.hasPrefix("Showing everything again") })
     let choice = learner.type("i")
-    #expect(choice.contains("1. c read greeting, near n2"))
-    #expect(learner.type("1").first == "c requests: read greeting.")
+    #expect(choice.contains("1. user read greeting, near n2"))
+    #expect(learner.type("1").first == "user requests: read greeting.")
     learner.type("i")
-    #expect(learner.type("3") == ["Type the whole command, starting with: op c"])
+    #expect(learner.type("3") == ["Type the whole command, starting with: op user"])
     #expect(learner.type("b") == ["Type it as one command, such as: bookmark alone"])
     #expect(learner.type("undo") == ["Undone. You're back at the moment before that action."])
     #expect(
@@ -171,7 +173,7 @@ import Testing
   @Test func `play stops where something matters and repeats are counted`() throws {
     let learner = try Self.learner(Home(), "split-brain", step: "break")
     let quiet = learner.type("play")
-    #expect(quiet.contains("... 46 heartbeats, 46 haves"))
+    #expect(quiet.contains("... 46 heartbeats, 46 acks"))
     #expect(quiet.last == "Nothing else of note up to 00:05.000.")
     learner.type("seek 4s")
     learner.type("partition n1 west | rest")
@@ -197,12 +199,12 @@ import Testing
     ] {
       #expect(text.contains(words), "\(words) in \(text)")
     }
-    learner.type("fog n3")
+    learner.type("node-view n3")
     let fog = learner.type("status").joined(separator: " ")
     #expect(
       fog.contains("Showing only what n3 knows.") && !fog.contains("n1: role") && !fog.contains("In flight"))
     #expect(learner.type("status n1").contains { $0.contains("only knows what has reached it") })
-    learner.type("fog off")
+    learner.type("node-view off")
     let node = learner.type("status n1")
     #expect(node.first == "n1, PRIM" || node.first?.hasPrefix("n1, ") == true)
     #expect(node.contains { $0.hasPrefix("heartbeat: in ") })
@@ -225,14 +227,14 @@ import Testing
     let learner = try Self.learner(Home(), "what-is-a-distributed-system", step: "act")
     let help = learner.type("help").joined(separator: " ")
     for words in [
-      "crash n2", "seek +1s", "bookmark alone", "hint", "replay alone", "reset step", "op c write",
+      "crash n2", "seek +1s", "bookmark alone", "hint", "replay alone", "reset step", "op user write",
     ] {
       #expect(help.contains(words), "\(words)")
     }
     #expect(learner.type("?").joined(separator: " ") == help)
-    learner.type("op c read greeting")
+    learner.type("op user read greeting")
     learner.type("play")
-    #expect(learner.type("events").contains("At 0.000s command: op c read greeting."))
+    #expect(learner.type("events").contains("At 0.000s command: op user read greeting."))
     #expect(learner.type("tab") == ["That only affects the full-screen interface."])
     let label = try #require(learner.run?.goal?.parts.first?.label)
     #expect(learner.type("page").contains("- open: \(label)"))

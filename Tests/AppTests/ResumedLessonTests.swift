@@ -48,7 +48,7 @@ import Testing
 
   @Test(.long) func `labels and fog count again after a long recording went on in a new file`() throws {
     let home = Home()
-    _ = try Self.resumed(home, after: ["label p 3 q 2 before", "fog q", "fog off"])
+    _ = try Self.resumed(home, after: ["label p 3 q 2 before", "node-view q", "node-view off"])
     let long = try #require(home.files.entries().first).path
     try RecordingFileTests.lengthen(long)
     var app = home.app()
@@ -61,7 +61,7 @@ import Testing
     try again.resume(short.path)
     let play = try Self.play(again)
     #expect(play.lesson?.marks(in: play.session).map(\.holds) == [true, true, false], "\(play.status)")
-    #expect(play.lesson?.evidence.verbs.contains("fog") == true && play.fog == nil)
+    #expect(play.lesson?.evidence.verbs.contains("node_view") == true && play.fog == nil)
   }
 
   @Test func `a restart forgets the labels in the recording too`() throws {
@@ -73,11 +73,11 @@ import Testing
 
   @Test(.long) func `fog is where it was, in a lesson and in free play`() throws {
     let home = Home()
-    #expect(try Self.resumed(home, after: ["fog q"]).fog == NodeID(1))
-    #expect(try Self.resumed(home, after: ["fog q", "fog off"]).fog == nil)
+    #expect(try Self.resumed(home, after: ["node-view q"]).fog == NodeID(1))
+    #expect(try Self.resumed(home, after: ["node-view q", "node-view off"]).fog == nil)
     var app = home.app()
     try app.open(system: "gossip-trio")
-    Self.type(["seek 2s", "op p tell q", "fog r"], &app)
+    Self.type(["seek 2s", "op p tell q", "node-view r"], &app)
     app.close()
     var again = home.app()
     try again.resume(try #require(home.files.entries().first { $0.name.hasPrefix("gossip") }).path)

@@ -80,14 +80,14 @@ import Testing
     for name in names {
       #expect(rows.contains { $0.hasPrefix(" \(name) ") && $0.contains(" E1 ") }, "\(rows)")
     }
-    let hasSpells = rows.contains { $0.hasPrefix("  ") && $0.contains(" cut ▓") }
+    let hasSpells = rows.contains { $0.hasPrefix("  ") && $0.contains(" partition ▓") }
     #expect(hasSpells == (size.height >= 40), "\(rows)")
   }
 
   // MARK: Sentences
 
   @Test func `a loss at the wall has one row where both ends stand before it`() throws {
-    var play = try Play.free("heartbeat-failover", Size(200, 60))
+    var play = try Play.free("heartbeat-failover", Size(216, 60))
     for line in ["seek 5s", "partition n1 west | n2 n3 east", "seek 5450ms"] { _ = play.run(line: line) }
     let rows = play.drawn().rows
     #expect(rows.contains { $0.contains("n1→n2  heartbeat epoch=1 count=0 round=26 is lost: partitioned ") })
@@ -115,7 +115,7 @@ import Testing
     let status = try #require(play.layout[.status])
     #expect(status.height == 2)
     let text = rows[status.y] + rows[status.y + 1]
-    #expect(text.contains("epoch=2 count=0 round=1.") && text.contains("replies have"), "\(text)")
+    #expect(text.contains("epoch=2 count=0 round=1.") && text.contains("replies ack"), "\(text)")
     #expect(rows[status.y - 1].contains("0s"), "the tape is whole: \(rows)")
   }
 
@@ -174,7 +174,7 @@ import Testing
   @Test func `a store whose reads have no order says so before anybody has read`() throws {
     var play = try Play.free("vector-kv", Size(100, 30))
     #expect(play.drawn().rows.contains { $0.contains("no order guarantee") })
-    _ = play.run(line: "op P write plan cake")
+    _ = play.run(line: "op ann write plan cake")
     _ = play.run(line: "seek +1s")
     #expect(play.drawn().rows.contains { $0.contains("no order guarantee") })
     #expect(play.world.operationCount == 1, "asking leaves no trace")

@@ -11,7 +11,7 @@ import Wording
 
 /// The table of runs, in a lesson that names its columns and in free play.
 @Suite struct RunsTests {
-  static func lesson(panels: String = "runs notebook", show: String = "") throws -> Lesson {
+  static func lesson(panels: String = "runs history", show: String = "") throws -> Lesson {
     let text = """
       ---
       id: two-reads
@@ -23,13 +23,13 @@ import Wording
       ---
 
       ## see · Watch
-      c reads twice; in between n2 may die.
+      user reads twice; in between n2 may die.
 
       ```scenario
       system replicated-kv
       seed 1
       nodes n1 n2 n3
-      client c near n2 timeout 500ms tries 2
+      client user near n2 timeout 500ms tries 2
       ```
       ```show
       topology: values
@@ -40,8 +40,8 @@ import Wording
       \(show)
       ```
       ```run calm
-      at 100ms op c read greeting
-      at 1500ms op c read greeting
+      at 100ms op user read greeting
+      at 1500ms op user read greeting
       until 2s
       ```
 
@@ -57,13 +57,13 @@ import Wording
     return try #require(lesson, "\(problems.map(\.message))")
   }
   /// The learner's own run beside the one that the lesson played.
-  static func scene(_ size: Size, panels: String = "runs notebook", show: String = "") throws -> Play {
+  static func scene(_ size: Size, panels: String = "runs history", show: String = "") throws -> Play {
     let lesson = try lesson(panels: panels, show: show)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
     play.size = size
     for _ in 0..<2 { _ = play.run(line: "next") }
     for line in [
-      "seek 100ms", "op c read greeting", "seek 1s", "crash n2", "seek 1500ms", "op c read greeting",
+      "seek 100ms", "op user read greeting", "seek 1s", "crash n2", "seek 1500ms", "op user read greeting",
     ] {
       _ = play.run(line: line)
     }
@@ -172,7 +172,7 @@ import Wording
   @Test func `in free play the table has the place of the cluster, with what can be asked of any run`() throws
   {
     var play = try Play.free("replicated-kv", Size(80, 24))
-    for line in ["seek 1s", "op c write greeting bye", "seek 2s", "bookmark one", "view runs"] {
+    for line in ["seek 1s", "op user write greeting bye", "seek 2s", "bookmark one", "view runs"] {
       _ = play.run(line: line)
     }
     #expect(play.focus == .runs && play.layout[.diagram] == nil)
@@ -184,7 +184,7 @@ import Wording
 
   @Test func `behind fog no run can be seen`() throws {
     var play = try Self.scene(Size(80, 24))
-    _ = play.run(line: "fog n1")
+    _ = play.run(line: "node-view n1")
     let rows = play.drawn().rows.joined(separator: "\n")
     #expect(rows.contains("A node can't see") && !rows.contains("calm"))
     #expect(play[RunsPanel.self].lines(in: play).isEmpty)
@@ -200,14 +200,14 @@ import Wording
   }
 
   @Test func `a panel that the lesson names and that has no room is what Tab leads to`() throws {
-    var play = try Self.scene(Size(80, 24), panels: "notebook")
-    #expect(play.footer.contains { $0 == ("tab", "lesson, notebook") }, "\(play.focus)")
+    var play = try Self.scene(Size(80, 24), panels: "history")
+    #expect(play.footer.contains { $0 == ("tab", "lesson, history") }, "\(play.focus)")
     _ = play.run(line: "focus lesson")
-    #expect(play.footer.contains { $0 == ("tab", "notebook") })
+    #expect(play.footer.contains { $0 == ("tab", "history") })
     _ = play.run(line: "focus cluster")
     for _ in 0..<2 { _ = play.update(.tab) }
     #expect(play.focus == .history && play.layout[.history] != nil)
-    play = try Self.scene(Size(80, 24), panels: "runs notebook")
+    play = try Self.scene(Size(80, 24), panels: "runs history")
     #expect(play.layout[.runs] != nil, "the runs are beside the cluster")
     #expect(play.panelsInOrder.prefix(4) == [.diagram, .lesson, .runs, .history])
     play.size = Size(100, 30)

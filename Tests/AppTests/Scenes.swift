@@ -41,7 +41,7 @@ enum Scenes {
       delay: delay ?? .constant(milli * 1000), lossPPM: loss * 10_000, duplicatePPM: 0, reorderPPM: 0,
       isCut: cut, cutKinds: kinds, cloggedUntil: clogged.map(at), isParted: parted, isChanged: changed)
   }
-  /// `copy index=1`: the text of a message as it stands in a trace.
+  /// `replicate index=1`: the text of a message as it stands in a trace.
   private static func payload(_ kind: String, _ text: String) -> Payload {
     let parts = text.split(separator: " ").map { word -> Payload.Part in
       let halves = word.split(separator: "=", maxSplits: 1).map(String.init)

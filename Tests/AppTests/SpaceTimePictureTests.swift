@@ -61,7 +61,7 @@ import Wording
 
   @Test func `several losses at one moment have their number, with the message and the cause`() throws {
     let text = try Self.rows(try Self.parted(5, Size(140, 40))).joined(separator: "\n")
-    #expect(text.contains("×3") && text.contains(#/heartbeat#\d+(:| lost:) cut/#), "\(text)")
+    #expect(text.contains("×3") && text.contains(#/heartbeat#\d+(:| lost:) partition/#), "\(text)")
   }
 
   @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
@@ -260,7 +260,7 @@ import Wording
   }
 
   @Test func `in fog a node's messages are seen as far as it knows them`() throws {
-    var play = try Self.play("gossip-trio", nodes: 3, Size(140, 40), ["seek 8s", "fog n1"])
+    var play = try Self.play("gossip-trio", nodes: 3, Size(140, 40), ["seek 8s", "node-view n1"])
     let pane = play[SpaceTimePanel.self].pane(play, Theme()), scale = try Self.scale(play)
     let own = (0..<play.world.traceCount).map { play.world.traceEvent($0) }
       .filter { $0.node == NodeID(0) && scale.shows($0.time) }
@@ -270,7 +270,7 @@ import Wording
       let names = own.filter { $0.kind == kind }.compactMap(\.message)
       #expect(names.contains { text.contains($0.numbered) }, "\(kind)\n\(text)")
     }
-    _ = play.run(line: "fog off")
+    _ = play.run(line: "node-view off")
   }
 
   @Test(arguments: [GlyphLevel.plain, .ascii])
@@ -321,8 +321,8 @@ import Wording
     var play = try Play.free("replicated-kv", Size(200, 60))
     var expected = ""
     for (line, sign) in [
-      ("op c read greeting", "r"), ("op c write greeting x", "w"), ("freeze n2", "f"), ("thaw n2", "+"),
-      ("crash n3", "×"), ("restart n3", "+"), ("cut n1>n2", "╳"), ("mend n1>n2", "="), ("heal", "="),
+      ("op user read greeting", "r"), ("op user write greeting x", "w"), ("freeze n2", "f"), ("thaw n2", "+"),
+      ("crash n3", "×"), ("restart n3", "+"), ("cut n1>n2", "╳"), ("restore n1>n2", "="), ("heal", "="),
       ("clock n2 +400ms", "J"), ("link n1-n2 200ms", "~"),
     ] {
       _ = play.run(line: "seek +300ms")
@@ -346,13 +346,13 @@ import Wording
       "partition n1 | n2 n3", "seek 12s", "crash n1", "seek 15s", "heal", "seek 20s",
     ] { _ = play.run(line: line) }
     let spells = TimelinePanel.pane(play, Theme(), in: Rect(play.size), isFocused: false).spells
-    #expect(spells.map(\.label) == ["n3 down", "n2 frozen", "cut", "n1 down"])
+    #expect(spells.map(\.label) == ["n3 down", "n2 frozen", "partition", "n1 down"])
     #expect(
       spells.map { $0.end.map { ($0 - .zero).inMicroseconds / 1_000_000 } } == [4, 7, 15, nil])
     let rect = try #require(play.layout[.timeline])
     let row = play.drawn().part(rect.inset(by: 1)).rows[0]
-    for label in ["n3 down", "n2 frozen", "cut", "n1 down"] { #expect(row.contains(label), "\(row)") }
-    _ = play.run(line: "fog n2")
+    for label in ["n3 down", "n2 frozen", "partition", "n1 down"] { #expect(row.contains(label), "\(row)") }
+    _ = play.run(line: "node-view n2")
     #expect(
       TimelinePanel.pane(play, Theme(), in: Rect(play.size), isFocused: false).spells.isEmpty,
       "nobody inside can know")

@@ -20,7 +20,7 @@ import Workloads
     var play = try Play.free("heartbeat-failover", size)
     for line in [
       "seek 205ms", "drop n1>n2 heartbeat#2", "hold n1>n3 heartbeat#2", "seek 230ms",
-      "op west write cart book", "seek 235ms", "duplicate n1>n3 log#1", "seek 250ms", "crash n2",
+      "op west write cart book", "seek 235ms", "duplicate n1>n3 syncLog#1", "seek 250ms", "crash n2",
       "seek 330ms", "release n1>n3 heartbeat#2", "freeze n3 for 50ms", "op east write cart lamp",
       "seek 405ms", "hold n1>n3 heartbeat#3", "seek 425ms",
     ] {
@@ -281,10 +281,10 @@ import Workloads
       #expect(play.status == answer)
     }
     #expect(play.lesson?.evidence.claims == [] && play.lesson?.evidence.verbs.contains("label") == false)
-    _ = play.run(line: "fog n1")
+    _ = play.run(line: "node-view n1")
     _ = play.run(line: "label n1 2 n2 2 before")
     #expect(play.status == "n2 is hidden in this node's view. Press V to switch.")
-    _ = play.run(line: "fog off")
+    _ = play.run(line: "node-view off")
     _ = play.run(line: "label n2 1 n1 2 before")
     #expect(play.status.hasPrefix("No: A and B are concurrent: no chain of messages"), "\(play.status)")
     _ = play.run(line: "label n1 3 n2 2 before")

@@ -50,7 +50,7 @@ import Testing
 
   @Test func `marks at one place stand below each other where a row has no room for them`() throws {
     var play = try Play.free("kafka", seed: 35)
-    for line in ["op shop send ana 20", "op shop send ana 30", "seek 250ms", "view tape records"] {
+    for line in ["op producer send ana 20", "op producer send ana 30", "seek 250ms", "view tape records"] {
       _ = play.run(line: line)
     }
     let rows = try Self.panel(play, .tape), text = rows.joined(separator: "\n")

@@ -100,7 +100,7 @@ import Wording
         let canvas = DiagramTests.draw(pane, size), text = Golden.text(canvas)
         let inside = Rect(size).inset(by: 1), lines = pane.cache.lines(of: pane, inside: inside)
         let sign = theme.glyph(.wall)
-        let word = lines.cutInside.map { Rect(x: $0.x, y: $0.y, width: 5, height: 1) }
+        let word = lines.cutInside.map { Rect(x: $0.x, y: $0.y, width: 11, height: 1) }
         for cell in lines.wallCells where word?.contains(cell) != true {
           #expect(canvas[cell].scalar == sign, "\(count) at \(size): \(cell)\n\(text)")
         }

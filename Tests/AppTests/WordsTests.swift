@@ -82,7 +82,9 @@ import Wording
 
   @Test func `what a replica keeps for a key stands in rows of its own`() throws {
     var play = try Play.free("vector-kv")
-    for line in ["op P write plan cake", "op Q write plan scones", "seek +1s"] { _ = play.run(line: line) }
+    for line in ["op ann write plan cake", "op ben write plan scones", "seek +1s"] {
+      _ = play.run(line: line)
+    }
     let disk = play.world.disk(of: NodeID(0))
     #expect(disk.map(\.name) == ["plan", "count", "taken", "newest"])
     #expect(
@@ -102,7 +104,9 @@ import Wording
 
   @Test func `reads that may return several values are not called linearizable`() throws {
     var play = try Play.free("vector-kv")
-    let lines = ["op P write plan cake", "op Q write plan scones", "seek +1s", "op P read plan", "seek +1s"]
+    let lines = [
+      "op ann write plan cake", "op ben write plan scones", "seek +1s", "op ann read plan", "seek +1s",
+    ]
     for line in lines { _ = play.run(line: line) }
     var checks = HistoryChecks()
     checks.follow(play.session)
@@ -157,7 +161,7 @@ import Wording
     #expect(told.contains("timer promote fires. n"), "\(told)")
     #expect(told.contains("gets no heartbeats and promotes itself; takes over as primary in epoch 2."))
     #expect(told.contains("Now role primary, epoch 2, primary n"), "\(told)")
-    #expect(told.contains(" sends log, heartbeat to n1, n"), "\(told)")
+    #expect(told.contains(" sends syncLog, heartbeat to n1, n"), "\(told)")
     _ = play.update(.character("."))
     _ = play.update(.character(","))
     #expect(play.status == told, "the same moment is told the same way from both sides")
@@ -167,7 +171,7 @@ import Wording
     var play = try Play.free("heartbeat-failover")
     _ = play.run(line: "seek 1050ms")
     #expect(
-      play.status.hasPrefix("At 00:01.050. Last event, at 1.040 s: n1 receives from n3: have"),
+      play.status.hasPrefix("At 00:01.050. Last event, at 1.040 s: n1 receives from n3: ack"),
       "\(play.status)")
     #expect(play.status.contains("1.040"))
   }
@@ -184,7 +188,7 @@ import Wording
     _ = play.run(line: "crash n2")
     _ = play.run(line: "crash n3")
     #expect(title().contains("no leader"), "\(title())")
-    _ = play.run(line: "fog n3")
+    _ = play.run(line: "node-view n3")
     #expect(!title().contains("no leader") && !title().contains("epoch"))
   }
 

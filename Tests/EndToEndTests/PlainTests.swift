@@ -9,9 +9,11 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct PlainTests {
   /// The lines that take the first lesson to its end. Spare blank lines before a question do no harm.
   static let lines: [String] = [
-    "seek 1s", "crash n2", "seek +2s", "", "", "", "", "", "1", "3", "", "", "", "", "", "answer 2 sure 3",
-    "", "", "op c read greeting", "seek 1s", "op c write greeting \"good evening\"", "seek 1030ms",
-    "step back", "fog n3", "crash n2", "fog off", "op c read greeting", "seek +2s", "", "", "", "",
+    "seek 1s", "crash n2", "seek +2s",
+    "", "", "", "", "", "1", "3", "", "", "", "", "", "answer 2 sure 3",
+    "", "", "op user read greeting", "seek 1s", "op user write greeting \"good evening\"", "seek 1030ms",
+    "step back", "node-view n3", "crash n2", "node-view off", "op user read greeting", "seek +2s",
+    "", "", "", "",
     "answer 1", "", "", "", "", "", "", "answer 1", "", "", "", "",
   ]
 
@@ -30,7 +32,7 @@ import Testing
     #expect(run.status == .exited(0) && run.errors.isEmpty, "\(run.errors)")
     let title = try LessonWording(LessonWording.first).title
     #expect(run.output.contains("Lesson done: \(title)"), "\(run.output)")
-    #expect(run.output.contains("> op c read greeting\nc requests: read greeting.\n"))
+    #expect(run.output.contains("> op user read greeting\nuser requests: read greeting.\n"))
     #expect(run.isPlain && run.outputLines.allSatisfy { $0.hasPrefix("> ") || $0.count <= 72 })
     #expect(try Self.learn(other, arguments, Self.lines).output == run.output)
     let progress = try String(contentsOfFile: "\(home.folder)/state/netsplit/progress", encoding: .utf8)

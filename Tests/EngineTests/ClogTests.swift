@@ -53,13 +53,13 @@ import Testing
   @Test func healEndsAClogAndMendingDoesNot() throws {
     let healed = try perform("5ms clog n1>n2 for 500ms\n10ms op n1 send a n2 1\n50ms heal")
     #expect(healed.log("n2") == ["a1@60ms"] && healed.nextEventTime == nil)
-    let mended = try perform("5ms clog n1>n2 for 500ms\n10ms op n1 send a n2 1\n50ms mend n1-n2")
+    let mended = try perform("5ms clog n1>n2 for 500ms\n10ms op n1 send a n2 1\n50ms restore n1-n2")
     #expect(mended.log("n2") == ["a1@515ms"])
   }
 
   @Test func aCutIsCheckedWhenAMessageIsSentIntoAClogAndWhenItArrivesAfterIt() throws {
     let before = try perform(
-      "5ms clog n1>n2 for 50ms\n6ms cut n1>n2\n10ms op n1 send a n2 1\n20ms mend n1>n2")
+      "5ms clog n1>n2 for 50ms\n6ms cut n1>n2\n10ms op n1 send a n2 1\n20ms restore n1>n2")
     #expect(before.losses == ["n1>n2 a#1: the link n1>n2 is cut"] && before.log("n2") == [])
     let after = try perform("5ms clog n1>n2 for 50ms\n10ms op n1 send a n2 1\n20ms cut n1>n2")
     #expect(after.losses == ["n1>n2 a#1: the link n1>n2 is cut"])

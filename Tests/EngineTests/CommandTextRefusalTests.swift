@@ -29,7 +29,7 @@ import Testing
       "7:13: expected kind or the end of the line, found \"kin\"; did you mean \"kind\"?"
     ),
     ("cut n1-n2 kind", "7:17: expected a kind of message, found the end of the line"),
-    ("mend n1-n2 kind vote 1", "7:24: expected the end of the line, found \"1\""),
+    ("restore n1-n2 kind vote 1", "7:27: expected the end of the line, found \"1\""),
     ("clog n1>n2", "7:13: expected \"for\", found the end of the line"),
     ("clog n1>n2 3s", "7:14: expected \"for\", found \"3s\""),
     ("clog n1>n2 for -3s", "7:18: expected a time such as 3s, found \"-3s\""),

@@ -11,8 +11,8 @@ import Wording
   static let lines = [
     "crash n2", "crash n2 wipe", "crash n2 unsynced", "crash n2 torn", "restart n2", "freeze n2",
     "freeze n2 for 3s", "thaw n2", "slow n2 10",
-    "slow n2 1", "partition n1 west | n2 n3 s b east c", "cut n1>n2", "cut n1-n2", "mend n1>n2", "cut all",
-    "cut n1-n2 kind vote", "mend n1>n2 kind reply", "clog n1>n2 for 3s", "clog all for 0s", "heal",
+    "slow n2 1", "partition n1 west | n2 n3 s b east c", "cut n1>n2", "cut n1-n2", "restore n1>n2", "cut all",
+    "cut n1-n2 kind vote", "restore n1>n2 kind reply", "clog n1>n2 for 3s", "clog all for 0s", "heal",
     "link n1-n2 200ms", "link n1-n2 200ms jitter 5ms loss 1% dup 1% reorder 5%",
     "link n1>n2 uniform 5ms 15ms", "link all loss 0.0001%", "link n1>n2 exponential 10ms",
     "link n1>n2 lognormal 10ms sigma 0.5", "link n1>n2 pareto 1ms alpha 2.5",
@@ -126,7 +126,7 @@ import Wording
     #expect(try all("link eu-R1 80ms") == ["link n1-s 80ms", "link n2-s 80ms"])
     #expect(try all("cut eu-eu") == ["cut n1-n2"])
     #expect(try all("clog eu>R1 for 1s") == ["clog n1>s for 1s", "clog n2>s for 1s"])
-    #expect(try all("mend eu>R1 kind vote") == ["mend n1>s kind vote", "mend n2>s kind vote"])
+    #expect(try all("restore eu>R1 kind vote") == ["restore n1>s kind vote", "restore n2>s kind vote"])
     #expect(try all("deliver eu>R1 vote#2") == ["deliver n1>s vote#2", "deliver n2>s vote#2"])
     #expect(try all("cut eu>eu") == ["cut n1>n2", "cut n2>n1"])
   }

@@ -55,7 +55,7 @@ import Wording
     let sent = "set scheduling manual\n10ms op n1 send a n2 1\n"
     let cut = try perform(sent + "15ms cut n1>n2\n50ms deliver n1>n2 a#1")
     #expect(cut.log("n2") == [] && cut.losses.count == 1)
-    let mended = try perform(sent + "15ms cut n1>n2\n50ms mend n1>n2\n60ms deliver n1>n2 a#1")
+    let mended = try perform(sent + "15ms cut n1>n2\n50ms restore n1>n2\n60ms deliver n1>n2 a#1")
     #expect(mended.log("n2") == ["a1@60ms"])
     let down = try perform(sent + "15ms crash n2\n50ms deliver n1>n2 a#1")
     #expect(down.losses.count == 1)

@@ -107,10 +107,10 @@ extension ReplicatedKV: Holder {
 }
 extension HeartbeatFailover: Holder {
   fileprivate static func holds(_ write: Operation, in replicas: [Replica<Server>]) -> Bool {
-    let latest = replicas.compactMap { $0.disk?.followed }.max() ?? 0
+    let latest = replicas.compactMap { $0.disk?.logEpoch }.max() ?? 0
     return replicas.contains { replica in
       guard let disk = replica.disk else { return false }
-      guard replica.process?.role == .primary || disk.followed == latest else { return false }
+      guard replica.process?.role == .primary || disk.logEpoch == latest else { return false }
       return disk.log.contains { $0.call == write.number }
     }
   }

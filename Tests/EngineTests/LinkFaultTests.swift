@@ -73,7 +73,7 @@ import Wording
       5ms cut n1>n2
       10ms op n1 send a n2 1
       10ms op n2 send a n1 2
-      30ms mend n1>n2
+      30ms restore n1>n2
       40ms op n1 send a n2 3
       """)
     #expect(world.losses == ["n1>n2 a#1: the link n1>n2 is cut"])
@@ -83,7 +83,7 @@ import Wording
   @Test func aCutStopsWhatIsUnderWayAndOneMendedInTimeDoesNot() throws {
     let cut = try perform("10ms op n1 send a n2 1\n15ms cut n1-n2")
     #expect(cut.losses == ["n1>n2 a#1: the link n1>n2 is cut"])
-    let mended = try perform("10ms op n1 send a n2 1\n15ms cut n1-n2\n16ms mend n1-n2")
+    let mended = try perform("10ms op n1 send a n2 1\n15ms cut n1-n2\n16ms restore n1-n2")
     #expect(mended.losses == [] && mended.log("n2") == ["a1@20ms"])
   }
 
@@ -108,10 +108,10 @@ import Wording
   @Test func mendingAKindLeavesOtherCutsAndMendingTheLinkOrHealingEndsAll() throws {
     let script = "5ms cut n1-n2 kind a\n6ms cut n1>n2 kind b\n"
     let sends = "\n20ms op n1 send a n2 1\n20ms op n1 send b n2 2"
-    #expect(try perform(script + "10ms mend n1>n2 kind a" + sends).log("n2") == ["a1@30ms"])
-    #expect(try perform(script + "10ms mend n1>n2" + sends).log("n2") == ["a1@30ms", "b2@30ms"])
+    #expect(try perform(script + "10ms restore n1>n2 kind a" + sends).log("n2") == ["a1@30ms"])
+    #expect(try perform(script + "10ms restore n1>n2" + sends).log("n2") == ["a1@30ms", "b2@30ms"])
     #expect(try perform(script + "10ms heal" + sends).log("n2") == ["a1@30ms", "b2@30ms"])
-    let whole = try perform("5ms cut n1>n2\n6ms mend n1>n2 kind a" + sends)
+    let whole = try perform("5ms cut n1>n2\n6ms restore n1>n2 kind a" + sends)
     #expect(whole.log("n2") == [] && whole.losses.count == 2, "the link itself is still cut")
   }
 

@@ -8,7 +8,9 @@ import Testing
 /// Goals that ask the runs which a learner has kept under names of his own.
 @Suite struct BookmarkedRunsTests {
   private let path = "01-networks-and-messages/03-timeouts"
-  private let faults = ["drop c>s pay#1", "drop s>c reply#1", "crash s", "freeze s"]
+  private let faults = [
+    "drop user>server pay#1", "drop server>user reply#1", "crash server", "freeze server",
+  ]
 
   /// The lesson at the step where its runs are made.
   private func begin() throws -> (LessonRun, Session) {

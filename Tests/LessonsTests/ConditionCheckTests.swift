@@ -80,9 +80,9 @@ import Testing
   @Test(arguments: [
     "did(clog) and did(corrupt)", "did(filter) and did(step_back)",
     "count(faults where verb == clog and target == \"n1>n2 for 3s\") == 1",
-    "any(faults where verb in [cut, mend] and target == \"n1-n2 kind copy\")",
+    "any(faults where verb in [cut, restore] and target == \"n1-n2 kind replicate\")",
     "any(messages where clogged) and any(links where clogged and not cut)",
-    "ever(any(messages where damaged and kind == copy))", "checksum == false",
+    "ever(any(messages where damaged and kind == replicate))", "checksum == false",
   ])
   func everyFaultCanBeAskedFor(_ text: String) throws {
     let schema = try Catalog.netsplit.entry(named: "replicated-kv").schema

@@ -1,6 +1,6 @@
 /// The goals and conditions of the course as it is planned: what the language must be able to say.
 let plannedConditions = #"""
-  did(crash) and did(fog) and did(step_back) and count(ops where kind == read and status == ok) >= \#
+  did(crash) and did(node_view) and did(step_back) and count(ops where kind == read and status == ok) >= \#
   2 and ever(count(messages) >= 2)
   n2.received == [1, 3, 2, 2, 5]
   distinct(cause of runs) >= 4 and distinct(client_view of runs) == 1 and distinct(balance of runs) \#

@@ -75,7 +75,7 @@ import Testing
     "command": [
       "heal", "crash <n>", "crash <n> <kind>", "restart <n>", "freeze <n> for <time>", "thaw <n>",
       "slow <n> <number>", "partition <n> <n> | <n>", "partition <n> | rest", "isolate <n>", "cut <link>",
-      "cut <link> kind <word>", "mend <link>", "clog <link> for <time>", "link <link> <delay>",
+      "cut <link> kind <word>", "restore <link>", "clog <link> for <time>", "link <link> <delay>",
       "drop <message>", "duplicate <message>", "hold <message>", "deliver <message>", "clock <n> +<time>",
       "clock <n> -<time> drift <number>ppm", "fire <n> <word>", "op <n> <word> <word> \"<word>\"",
       "set <word> <word>", "set heartbeat <time>", "set rule majority", "<word>",

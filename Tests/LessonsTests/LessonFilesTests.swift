@@ -80,13 +80,13 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
   @Test(arguments: [
     (
       "01-networks-and-messages/01-what-is-a-distributed-system",
-      ["100ms crash n2", "100ms crash n3", "200ms op c read greeting"]
+      ["100ms crash n2", "100ms crash n3", "200ms op user read greeting"]
     ),
     (
       "01-networks-and-messages/02-unreliable-networks",
       ["0s set transport tcp", "270ms cut n2>n1", "360ms cut n1>n2", "1300ms heal"]
     ),
-    ("01-networks-and-messages/03-timeouts", ["220ms crash s"]),
+    ("01-networks-and-messages/03-timeouts", ["220ms crash server"]),
     (
       "01-networks-and-messages/05-idempotency",
       ["0s set dedupe separate", "175ms crash pay", "300ms restart pay"]

@@ -54,8 +54,11 @@ import Testing
       name: "a goal holds in the run that the step begins in", path: hello,
       changes: [
         ("reset: mine\n", ""),
-        ("ever(any(a, b in messages where a.kind == copy and b.kind == copy and a.to != b.to))", "n2.down"),
-        (": did(fog)\n", ": n2.down\n"),
+        (
+          "ever(any(a, b in messages where a.kind == replicate and b.kind == replicate and a.to != b.to))",
+          "n2.down"
+        ),
+        (": did(node_view)\n", ": n2.down\n"),
       ],
       failures: [("goal g1: is already reached in the run before it", "")]),
     Mutant(
@@ -79,11 +82,11 @@ import Testing
       ]),
     Mutant(
       name: "the solution does not look through fog", path: hello,
-      changes: [("at 1500ms fog n3\n", "")],
+      changes: [("at 1500ms node-view n3\n", "")],
       failures: [
         (
           "goal g1, \"…\": does not hold after its solution, at 4s",
-          "did(fog) is false"
+          "did(node_view) is false"
         )
       ]),
     Mutant(
@@ -207,16 +210,17 @@ import Testing
   @Test func aSolutionMayLookButNotWanderOff() throws {
     let text = try lessonText(Self.hello)
     func problems(_ line: String) -> [String] {
-      LessonText.parse(text.replacing("at 1500ms fog n3", with: line), systems: .netsplit).problems.map(
+      LessonText.parse(text.replacing("at 1500ms node-view n3", with: line), systems: .netsplit).problems.map(
         \.message)
     }
-    #expect(problems("1500ms fog n2") == [])
+    #expect(problems("1500ms node-view n2") == [])
     #expect(problems("at 1500ms step") == [])
     #expect(problems("at 1500ms select n1") == [])
     #expect(
-      problems("at 1500ms fog n9") == ["expected a node (n1, n2, n3), found \"n9\"; did you mean \"n1\"?"])
+      problems("at 1500ms node-view n9")
+        == ["expected a node (n1, n2, n3), found \"n9\"; did you mean \"n1\"?"])
     #expect(problems("at 1500ms step back twice") == ["expected the end of the line, found \"twice\""])
     #expect(problems("at 1500ms undo").count == 1)
-    #expect(problems("fog n3").first?.hasPrefix("expected a time such as 4s") == true)
+    #expect(problems("node-view n3").first?.hasPrefix("expected a time such as 4s") == true)
   }
 }

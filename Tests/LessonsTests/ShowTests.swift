@@ -44,12 +44,12 @@ import Testing
 
   @Test func `columns, panels, fields and stamps are read`() throws {
     let (lesson, problems) = Self.lesson([
-      "topology: values lamport vector clock error", "panel: runs notebook",
+      "topology: values lamport vector clock error", "panel: runs history",
       "runs: c saw = count(ops where acked) == 2", "runs: node = n1.values", "stamps: vector",
     ])
     let layout = try #require(lesson?.layout(at: 0), "\(problems)")
     #expect(layout.fields == ["values", "lamport", "vector", "clock", "error"])
-    #expect(layout.panels == ["runs", "notebook"] && layout.stamps == .vector)
+    #expect(layout.panels == ["runs", "history"] && layout.stamps == .vector)
     #expect(layout.columns.map(\.name) == ["c saw", "node"])
     #expect(layout.columns.map(\.condition.type) == [.bool, layout.columns[1].condition.type])
   }

@@ -14,7 +14,7 @@ import Wording
     var texts: [ObservedValue: String] = [:]
 
     private var count = 0
-    private let names = ["epoch", "followed", "voted for", "log", "torn"]
+    private let names = ["epoch", "log epoch", "voted for", "log", "torn"]
 
     mutating func observe(_ world: any World) {
       // A clog ends by itself, which is no event.

@@ -8,9 +8,9 @@ import Wording
 
 /// Every fault is taken back by one undo and done again by one redo, to the last detail.
 @Suite struct FaultUndoTests {
-  /// A write is under way: n1 has copied it to n2 and n3, and its timer runs.
+  /// A write is under way: n1 has replicated it to n2 and n3, and its timer runs.
   private func session(after lines: [String]) throws -> Session {
-    let scenario = try Scripts.scenario("seed 5\n100ms op c write greeting bye", of: "replicated-kv")
+    let scenario = try Scripts.scenario("seed 5\n100ms op user write greeting bye", of: "replicated-kv")
     var session = Session(scenario, observer: Witness())
     session.advance(by: .milliseconds(130))
     for line in lines { try session.submit(session.text.parse(line)) }
@@ -24,19 +24,20 @@ import Wording
     ([], "freeze n2 for 100ms"), (["freeze n2"], "thaw n2"), ([], "slow n2 10"),
     (["slow n2 10"], "slow n2 1"),
     ([], "fire n1 retry"), ([], "partition n1 | n2 n3"), ([], "partition n1 n2 | n2 n3"), ([], "isolate n3"),
-    (["isolate n3"], "isolate n2"), (["partition n1 n2 | n2 n3"], "isolate n2 c"),
-    ([], "cut n1>n2"), (["cut n1-n2"], "mend n1>n2"), ([], "cut n1-n2 kind copied"),
-    (["cut all kind copy"], "mend n1>n3 kind copy"), ([], "clog all for 3s"), ([], "clog n2>n1 for 30ms"),
+    (["isolate n3"], "isolate n2"), (["partition n1 n2 | n2 n3"], "isolate n2 user"),
+    ([], "cut n1>n2"), (["cut n1-n2"], "restore n1>n2"), ([], "cut n1-n2 kind ack"),
+    (["cut all kind replicate"], "restore n1>n3 kind replicate"),
+    ([], "clog all for 3s"), ([], "clog n2>n1 for 30ms"),
     (["clog all for 3s", "cut all", "partition n1 | rest", "link all 1s"], "heal"),
     ([], "link n1-n2 200ms jitter 5ms loss 1% dup 1% reorder 5%"), ([], "link all uniform 5ms 15ms dup 50%"),
     ([], "link all exponential 10ms"), ([], "link all lognormal 10ms sigma 0.5 loss 10%"),
-    ([], "link n2>n1 pareto 1ms alpha 2.5 reorder 20%"), ([], "drop n1>n2 copy#1"),
-    ([], "duplicate n1>n2 copy#1"), ([], "hold n1>n2 copy#1"),
-    (["hold n1>n2 copy#1"], "release n1>n2 copy#1"),
-    ([], "deliver n1>n3 copy#1"), ([], "corrupt n1>n2 copy#1"),
-    (["set checksum off"], "corrupt n1>n2 copy#1"),
-    ([], "corrupt n1>n2 copy#2"), ([], "clock n2 +400ms"), ([], "clock n1 -2s drift 50ppm"),
-    ([], "set checksum off"), ([], "op c read greeting"),
+    ([], "link n2>n1 pareto 1ms alpha 2.5 reorder 20%"), ([], "drop n1>n2 replicate#1"),
+    ([], "duplicate n1>n2 replicate#1"), ([], "hold n1>n2 replicate#1"),
+    (["hold n1>n2 replicate#1"], "release n1>n2 replicate#1"),
+    ([], "deliver n1>n3 replicate#1"), ([], "corrupt n1>n2 replicate#1"),
+    (["set checksum off"], "corrupt n1>n2 replicate#1"),
+    ([], "corrupt n1>n2 replicate#2"), ([], "clock n2 +400ms"), ([], "clock n1 -2s drift 50ppm"),
+    ([], "set checksum off"), ([], "op user read greeting"),
   ]
 
   @Test(.long, arguments: faults)

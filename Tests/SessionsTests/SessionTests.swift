@@ -73,7 +73,7 @@ import Wording
 
   @Test func aStepStopsWhereACommandComesInBothDirections() throws {
     var session = Session(
-      try Scripts.scenario("seed 1\n1s crash n3\n1500ms op c write cart book", of: "replicated-kv"),
+      try Scripts.scenario("seed 1\n1s crash n3\n1500ms op user write cart book", of: "replicated-kv"),
       observer: Witness())
     var seen: [Instant] = []
     while session.now < Instant.zero + .milliseconds(1_600), session.step() { seen.append(session.now) }
@@ -205,10 +205,10 @@ import Wording
   }
 
   @Test func anObserverThatWantsAPauseStopsThePlayAtItsEvent() throws {
-    var session = Session(try Scripts.scenario(Scripts.heartbeat), observer: Witness(pauseAt: 40))
+    var session = Session(try Scripts.scenario(Scripts.heartbeat), observer: Witness(pauseAt: 30))
     #expect(session.advance(by: .milliseconds(100)) == true)
     #expect(session.advance(by: .seconds(10)) == false)
-    #expect(session.world.eventCount == 40)
+    #expect(session.world.eventCount == 30)
     #expect(session.advance(by: .milliseconds(500)) == true)
   }
 

@@ -26,7 +26,7 @@ import Wording
   }
 
   @Test func anInvariantNamesTheEventThatBrokeIt() throws {
-    let script = "set ack at_once\n1s op c write greeting bye"
+    let script = "set ack at_once\n1s op user write greeting bye"
     #expect(
       try sentences("replicated-kv", script, until: "2s") == [
         "at 1.021s, as n1 received n2>n1 forward#1: guarantee violated: "
@@ -69,14 +69,14 @@ import Wording
   @Test(arguments: [["x"], ["x", "y"]])
   func `a stale read of a log names the write that its answer lacks`(_ kept: [String]) throws {
     // The lock forgets its holder, so the two workers edit the file at once and one overwrites the other.
-    let later = kept.dropFirst().map { "\n4s op w2 add \($0)" }.joined()
+    let later = kept.dropFirst().map { "\n4s op worker2 add \($0)" }.joined()
     let script = """
       set edit 1s
-      1s op w1 add gone
+      1s op worker1 add gone
       1200ms crash lock wipe
       1250ms restart lock
-      1400ms op w2 add x\(later)
-      8s op file read
+      1400ms op worker2 add x\(later)
+      8s op storage read
       """
     let causes = try verdict("lease-lock", script, until: "9s").violations.map(\.cause)
     let reads = causes.compactMap { cause -> [Value?]? in
@@ -102,12 +102,13 @@ import Wording
         "at 15s, each write since 12s was refused, most recently write cart book by east, with no faults "
           + "since 2s: guarantee violated: each kind of request is served once all faults heal",
       ])
-    let silent = "set retry 10s\n1s cut n1>n2\n1s cut n1>n3\n1001ms op n1 write k v\n2s heal\n18s op c read k"
+    let silent =
+      "set retry 10s\n1s cut n1>n2\n1s cut n1>n3\n1001ms op n1 write k v\n2s heal\n18s op user read k"
     #expect(try sentences("replicated-kv", silent, until: "20s", progress: true) == [])
-    let hung = "set retry 10s\nlink n1-n2 3s\nlink n1-n3 3s\n1s op c read k\n17s op c write k v"
+    let hung = "set retry 10s\nlink n1-n2 3s\nlink n1-n3 3s\n1s op user read k\n17s op user write k v"
     #expect(
       try sentences("replicated-kv", hung, until: "20s", progress: true) == [
-        "at 20s, write k v by c, started at 17s, ended with timeout, with no faults since 0s: "
+        "at 20s, write k v by user, started at 17s, ended with timeout, with no faults since 0s: "
           + "guarantee violated: "
           + "every operation is answered once all faults heal"
       ])

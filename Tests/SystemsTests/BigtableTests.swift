@@ -55,7 +55,7 @@ import Wording
   @Test func `without a look at its lock, it answers from its old memory`() throws {
     let world = try world("set check off\n" + freeze + "9s op west read ana")
     #expect(world.history[2].output == .text("20"), "\(world.story)")
-    #expect(cell("also", of: "a-d", in: world) == .text("t1"))
+    #expect(cell("stale_owner", of: "a-d", in: world) == .text("t1"))
     #expect(broken(world).contains("no read misses a write that was acknowledged before it"))
   }
 

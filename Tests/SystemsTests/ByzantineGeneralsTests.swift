@@ -19,30 +19,30 @@ import Wording
     }
   }
 
-  @Test(arguments: ["chief", "bob"]) func `no lie divides four generals`(_ traitor: String) throws {
+  @Test(arguments: ["commander", "bob"]) func `no lie divides four generals`(_ traitor: String) throws {
     #expect(try !canWin(traitor))
   }
-  @Test(arguments: [("retreat", "bob"), ("attack", "bob"), ("obey", "chief")])
+  @Test(arguments: [("retreat", "bob"), ("attack", "bob"), ("obey", "commander")])
   func `no rule for a tie saves three generals`(_ tie: String, _ traitor: String) throws {
     #expect(try canWin(traitor, "generals 3", "tie \(tie)"))
   }
-  @Test(arguments: ["chief", "bob"], [3, 4])
+  @Test(arguments: ["commander", "bob"], [3, 4])
   func `no lie divides generals who sign`(_ traitor: String, _ count: Int) throws {
     #expect(try !canWin(traitor, "generals \(count)", "signed on"))
   }
-  @Test func `only signatures tell a lying chief from a lying lieutenant`() throws {
+  @Test func `only signatures tell a lying commander from a lying lieutenant`() throws {
     let bob = ["generals 3", "to_ann retreat"]
-    let chief = ["generals 3", "traitor chief", "to_ann attack", "to_bob retreat"]
-    #expect(try battle(bob).node("ann")?.inspection == battle(chief).node("ann")?.inspection)
+    let commander = ["generals 3", "traitor commander", "to_ann attack", "to_bob retreat"]
+    #expect(try battle(bob).node("ann")?.inspection == battle(commander).node("ann")?.inspection)
     #expect(try battle(bob + ["signed on"]).field("ann", "caught") == .text("bob"))
-    #expect(try battle(chief + ["signed on"]).field("ann", "caught") == .text("chief"))
+    #expect(try battle(commander + ["signed on"]).field("ann", "caught") == .text("commander"))
   }
   @Test func `a dead link is as bad as a second traitor`() throws {
     let world = try play("generals", "set to_ann retreat\n0s cut cal-ann", until: "1s")
     #expect(world.violations.contains("loyal lieutenants obey a loyal commander"))
   }
   @Test func `a dial that is turned in a battle counts from the next one`() throws {
-    let script = "set to_ann retreat\nset to_cal attack\nset traitor chief\n400ms set traitor bob"
+    let script = "set to_ann retreat\nset to_cal attack\nset traitor commander\n400ms set traitor bob"
     #expect(try play("generals", script, until: "1s").field("bob", "loyal") == .bool(true))
     #expect(try play("generals", script, until: "2s").field("bob", "loyal") == .bool(false))
   }

@@ -114,7 +114,7 @@ import Workloads
       }
       let turns = (talkative ?? []) + [[]]
       var sent: Set<String> = []
-      for seed in UInt64(0)..<20
+      for seed in UInt64(0)..<200
       where seed < (isSweep ? 4 : 1) || !sent.isSuperset(of: entry.schema.messageKinds) {
         let settings = turns[Int(seed) % turns.count]
         let chaos = try Self.chaos(name, settings)
@@ -193,7 +193,7 @@ import Workloads
     }
     let expected =
       ["crash", "freeze", "slow", "partition", "cut", "clog", "link", "drop", "duplicate"]
-      + ["hold", "release", "deliver", "corrupt", "clock", "heal", "restart", "mend", "op"]
+      + ["hold", "release", "deliver", "corrupt", "clock", "heal", "restart", "restore", "op"]
     #expect(Set(expected).subtracting(verbs) == [])
   }
 

@@ -11,9 +11,9 @@ import Wording
   private func world(_ script: String, until end: String, seed: UInt64 = 9) throws -> any World {
     try play("cristian-ntp", seed: seed, script, until: end)
   }
-  private func error(_ world: any World) -> Duration { world.node("c")?.clockError ?? .zero }
+  private func error(_ world: any World) -> Duration { world.node("site")?.clockError ?? .zero }
   private func time(_ world: any World, _ field: String) -> Duration? {
-    guard case .time(let time)? = world.field("c", field) else { return nil }
+    guard case .time(let time)? = world.field("site", field) else { return nil }
     return time
   }
   private func seconds(_ text: String) throws -> Instant { try Position(parsing: text).instant }
@@ -25,21 +25,21 @@ import Wording
   }
 
   @Test func anExchangeTakesTheseStampsOfBothClocks() throws {
-    // c asks at 100 s of its own clock, s is 4.98 s ahead, and each way takes 70 ms.
-    let script = "clock c +99s\nclock s +103980ms\nlink all 70ms\nset turnaround 10ms"
+    // The site asks at 100 s of its own clock, the server is 4.98 s ahead, and each way takes 70 ms.
+    let script = "clock site +99s\nclock server +103980ms\nlink all 70ms\nset turnaround 10ms"
     let world = try world(script, until: "1150ms")
-    let stamps = ["t1", "t2", "t3", "t4"].map { world.field("c", $0) }
+    let stamps = ["t1", "t2", "t3", "t4"].map { world.field("site", $0) }
     #expect(stamps == [100_000, 105_050, 105_060, 100_150].map { .time(.milliseconds($0)) })
     #expect(time(world, "offset") == .milliseconds(4_980))
     #expect(time(world, "delay") == .milliseconds(140) && time(world, "bound") == .milliseconds(70))
-    #expect(error(world) == .milliseconds(103_980), "c shows the time of s now")
+    #expect(error(world) == .milliseconds(103_980), "the site shows the server's time now")
   }
 
   @Test(arguments: [(80, 20, 30), (20, 80, -30), (90, 10, 40), (50, 50, 0), (100, 0, 50), (0, 100, -50)])
   func anErrorOfHalfTheDifferenceOfTheWaysStaysUnseen(up: Int, down: Int, off: Int) throws {
-    let script = "clock c +400ms\nlink c>s \(up)ms\nlink s>c \(down)ms"
+    let script = "clock site +400ms\nlink site>server \(up)ms\nlink server>site \(down)ms"
     let world = try world(script, until: "20s")
-    #expect(time(world, "offset") == .zero, "c takes its clock to be right")
+    #expect(time(world, "offset") == .zero, "the site takes its clock to be right")
     // With all of the delay on one way it is the bound itself.
     #expect(error(world) == .milliseconds(off) && time(world, "bound") == .milliseconds(50))
   }
@@ -49,12 +49,12 @@ import Wording
     for seed in UInt64(0)..<40 {
       let link = ["uniform 0ms 300ms", "exponential 40ms", "lognormal 30ms sigma 1"][Int(seed % 3)]
       let drift = Int(seed % 5) * 25 - 50
-      let script = "clock c \(seed % 2 == 0 ? "+" : "-")\(seed * 90)ms drift \(drift)ppm\nset poll 1s\n"
+      let script = "clock site \(seed % 2 == 0 ? "+" : "-")\(seed * 90)ms drift \(drift)ppm\nset poll 1s\n"
       var world = try world(script + "link all \(link) loss 10%", until: "0s", seed: seed)
       var known: Value?
       while let next = world.nextEventTime, next < Instant.zero + .seconds(90) {
         _ = world.step()
-        guard let stamp = world.field("c", "t4"), stamp != known, let bound = time(world, "bound"),
+        guard let stamp = world.field("site", "t4"), stamp != known, let bound = time(world, "bound"),
           let offset = time(world, "offset")
         else { continue }
         known = stamp
@@ -70,25 +70,25 @@ import Wording
   }
 
   @Test func offsetsBeyond128msAreSteppedAndSmallerOnesSlewed() throws {
-    #expect(error(try world("clock c +129ms", until: "1100ms")) == .zero)
-    let slewed = try world("clock c +128ms", until: "1100ms")
+    #expect(error(try world("clock site +129ms", until: "1100ms")) == .zero)
+    let slewed = try world("clock site +128ms", until: "1100ms")
     #expect(error(slewed) == .milliseconds(128))
     // 500 ppm: half a millisecond a second.
-    #expect(error(try world("clock c +128ms", until: "11100ms")) == .milliseconds(123))
+    #expect(error(try world("clock site +128ms", until: "11100ms")) == .milliseconds(123))
     // While it is slewed an exchange sees it change: by 0.05 ms in 100 ms.
-    #expect(abs(error(try world("clock c +128ms", until: "300s")).inMicroseconds) <= 50)
-    #expect(error(try world("clock c -100ms", until: "11100ms")) == .milliseconds(-95))
+    #expect(abs(error(try world("clock site +128ms", until: "300s")).inMicroseconds) <= 50)
+    #expect(error(try world("clock site -100ms", until: "11100ms")) == .milliseconds(-95))
   }
 
   @Test func slewing400msTakes800Seconds() throws {
-    let script = "set step_above 1h\nclock c +400ms"
+    let script = "set step_above 1h\nclock site +400ms"
     #expect(error(try world(script, until: "790s")) > .milliseconds(5))
     #expect(abs(error(try world(script, until: "801100ms")).inMicroseconds) <= 50)
   }
 
   @Test func ofTheLastEightAnswersTheQuickestCounts() throws {
     // One quick answer, then the question takes 60 ms longer: eight polls long that is left out.
-    let script = "2s link c>s 110ms"
+    let script = "2s link site>server 110ms"
     let eighth = try world(script, until: "114s")
     #expect(time(eighth, "delay") == .milliseconds(100) && error(eighth) == .zero)
     let ninth = try world(script, until: "130s")
@@ -99,21 +99,21 @@ import Wording
   }
 
   @Test func onlyTheAnswerToTheLastQuestionIsTaken() throws {
-    let world = try world("clock c +400ms\n500ms link s>c 20s", until: "37s")
+    let world = try world("clock site +400ms\n500ms link server>site 20s", until: "37s")
     #expect(time(world, "t1") == nil, "each comes after the next question: \(world.story)")
   }
 
   @Test func withoutAnswersACrystalDriftsBySecondsADay() throws {
-    let world = try world("clock c drift 50ppm\n18s cut c-s\nset poll 1000s", until: "24h")
+    let world = try world("clock site drift 50ppm\n18s cut site-server\nset poll 1000s", until: "24h")
     let milliseconds = error(world).inMicroseconds / 1_000
     #expect((4_318...4_321).contains(milliseconds), "50 ppm of 86,400 s are 4.32 s")
-    let minutes = try self.world("18s clock c drift 50ppm\n20s cut c-s", until: "620s")
+    let minutes = try self.world("18s clock site drift 50ppm\n20s cut site-server", until: "620s")
     #expect((30_000...30_100).contains(error(minutes).inMicroseconds))
   }
 
   @Test func aLeaseByTheWallClockEndsEarlyWhenTheClockIsSetForward() throws {
-    // c is 3 s behind; the first answer sets it forward while the lease runs.
-    let script = "clock c -3s\n500ms op c lease 10s"
+    // The site is 3 s behind; the first answer sets it forward while the lease runs.
+    let script = "clock site -3s\n500ms op site lease 10s"
     let wall = try world("set lease_by wall\n" + script, until: "20s")
     #expect(wall.history[0].returned.map { $0 - wall.history[0].invoked } == .seconds(7))
     #expect(wall.violations == ["no lease expires early"])

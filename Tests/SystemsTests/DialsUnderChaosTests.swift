@@ -19,7 +19,7 @@ import Testing
     .long,
     arguments: [
       ("two-generals dawn=5m", UInt64(0)),
-      ("web-tiers web=3 databases=0 balancers=1 queue_cap=436 patience=33568333us", 126),
+      ("web-tiers web=3 databases=0 balancers=1 queue_cap=436 timeout=33568333us", 126),
       ("shared-pool weight=1 timeout=45687862us", 621),
       ("cristian-ntp poll=52044929us slew=685", 392),
       ("queue-server max_retries=4 queue_cap=64 population=2", 416),

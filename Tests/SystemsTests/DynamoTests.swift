@@ -103,7 +103,7 @@ import Wording
       1s op mia add cart pen
       2s cut A>C
       3s op mia add cart book
-      4s mend A>C
+      4s restore A>C
       5s cut D>E
       """
     let old = try world(script, until: "6s")

@@ -27,17 +27,17 @@ import Wording
   @Test func `expand, migrate and contract loses no frame, but an early contract hides a fire`() throws {
     let start = "set fire_at 6s\n1s op s3 upgrade\n2s op s2 upgrade"
     let whole = try factory(start, "3s op s1 upgrade", "5s set reads v2")
-    #expect(whole.field("gw", "rejected") == .int(0) && whole.global("siren") == .bool(true))
+    #expect(whole.field("gateway", "rejected") == .int(0) && whole.global("siren") == .bool(true))
     let early = try factory(start, "5s set reads v2")
     #expect(early.field("cloud", "ovens") == .text("200 200 200") && early.global("siren") == .bool(false))
   }
   @Test(arguments: [("edge", 260), ("cloud", 4_180)])
   func `only a rule at the edge sounds the siren while the line is cut`(_ rule: String, _ delay: Int) throws {
-    let world = try factory("set rule \(rule)", "set fire_at 2s", "1s cut gw-cloud", "6s heal")
+    let world = try factory("set rule \(rule)", "set fire_at 2s", "1s cut gateway-cloud", "6s heal")
     #expect(world.global("alarm_delay") == .time(.milliseconds(delay)))
   }
   @Test func `readings outlast a cut and a crash if the buffer has room for them`() throws {
-    let faults = "1s cut gw-cloud\n4s crash gw\n5s restart gw\n6s heal"
+    let faults = "1s cut gateway-cloud\n4s crash gateway\n5s restart gateway\n6s heal"
     #expect(try factory(faults).field("cloud", "missing") == .int(0))
     #expect(try factory("set buffer 20", faults).field("cloud", "missing") == .int(22))
   }

@@ -92,7 +92,7 @@ import Wording
     #expect(roles(world) == [.text("backup"), .text("primary"), .text("backup")])
     #expect(world.field("n1", "log") == .list([]))
     let notes = (0..<world.traceCount).map(world.traceLine).filter { $0.kind == .note }.map(\.text)
-    #expect(notes.contains { $0.hasPrefix("drops cart=book") }, "\(notes)")
+    #expect(notes.contains { $0.hasPrefix("discards cart=book") }, "\(notes)")
   }
 
   @Test func aRestartedNodeHasItsDiskUnlessPersistIsOff() throws {
@@ -158,8 +158,9 @@ import Wording
   }
 
   @Test func aReplicaHandsAWriteOnToTheLeaderAndAnswersReadsItself() throws {
-    let write = try world("1s op c write greeting bye")
-    #expect(write.sentKinds.isSuperset(of: ["forward", "copy", "copied"]) && write.history[0].status == .ok)
+    let write = try world("1s op user write greeting bye")
+    #expect(
+      write.sentKinds.isSuperset(of: ["forward", "replicate", "ack"]) && write.history[0].status == .ok)
     let read = try world("1s isolate n2\n2s op n2 read greeting")
     #expect(read.history[0].status == .ok && read.history[0].output == .text("hello"))
   }
@@ -171,12 +172,12 @@ import Wording
   }
 
   @Test func whileTheLeaderIsDownNobodyTakesWrites() throws {
-    let world = try world("1s crash n1\n2s op c write greeting bye\n3500ms op c read greeting")
+    let world = try world("1s crash n1\n2s op user write greeting bye\n3500ms op user read greeting")
     #expect(world.history.map(\.status) == [.timeout, .ok])
   }
 
   @Test func aReplicaThatForgetsItsDiskGetsTheLogAgain() throws {
-    let world = try world("set persist off\n1s op c write greeting bye\n2s crash n3\n3s restart n3")
+    let world = try world("set persist off\n1s op user write greeting bye\n2s crash n3\n3s restart n3")
     #expect(world.field("n3", "log") == world.field("n1", "log"))
   }
 }

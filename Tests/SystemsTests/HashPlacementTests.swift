@@ -50,7 +50,7 @@ import Wording
   }
 
   @Test func `a server with twice the virtual nodes has about twice the keys`() throws {
-    let world = try play(Self.system, "1s op admin join E\n5s op admin weigh E 2")
+    let world = try play(Self.system, "1s op admin join E\n5s op admin reweight E 2")
     let share = keys(world)[4] * 5 / keys(world)[..<4].reduce(0, +)
     #expect(abs(keys(world)[4] - 333) < 35 && share < 3, "\(keys(world))")
   }

@@ -6,9 +6,9 @@ import Wording
 @Suite struct HeartbeatFDTests {
   /// A node near by, one far away, and one far away that is sometimes busy: those of the lesson.
   static let lesson = """
-    link n1-m 5ms
-    link n2-m 80ms jitter 40ms
-    link n3-m 80ms jitter 40ms
+    link n1-monitor 5ms
+    link n2-monitor 80ms jitter 40ms
+    link n3-monitor 80ms jitter 40ms
     set late 2
     """
   private func nodes(_ world: any World, wrong: Bool) -> [String] {
@@ -25,12 +25,12 @@ import Wording
     #expect(end.column("at", of: "suspicions") == [.time(.milliseconds(3_010))])
     #expect(end.column("detect_time", of: "suspicions") == [.time(.milliseconds(960))])
     #expect(end.column("wrong", of: "suspicions") == [.bool(false)])
-    #expect(end.field("m", "suspects") == .list([.text("n1")]))
+    #expect(end.field("monitor", "suspects") == .list([.text("n1")]))
   }
   @Test func aHeartbeatEndsTheSuspicion() throws {
     let end = try play("heartbeat-fd", "2s freeze n2 for 3s", until: "8s")
     #expect(nodes(end, wrong: true) == ["n2"] && end.global("false_suspicions") == .int(1), "\(end.story)")
-    #expect(end.field("m", "suspects") == .list([]))
+    #expect(end.field("monitor", "suspects") == .list([]))
     #expect(end.column("until", of: "suspicions") == [.time(.milliseconds(5_010))])
   }
   /// Completeness: Chandra & Toueg 1996, section 2.2.
@@ -38,7 +38,8 @@ import Wording
     for detector in ["fixed", "phi"] {
       let end = try play(
         "heartbeat-fd", Self.lesson + "\nset detector \(detector)\n3s crash n1\n4s crash n3", until: "30s")
-      #expect(end.field("m", "suspects") == .list([.text("n1"), .text("n3")]), "\(detector) \(end.story)")
+      #expect(
+        end.field("monitor", "suspects") == .list([.text("n1"), .text("n3")]), "\(detector) \(end.story)")
     }
   }
   /// Eventual accuracy: the same section; here the network is calm from 10 s on.
@@ -46,7 +47,8 @@ import Wording
     let faults = "1s isolate n1\n2s freeze n2 for 3s\n3s crash n3\n9s heal\n9s restart n3"
     for detector in ["fixed", "phi"] {
       let end = try play("heartbeat-fd", "set detector \(detector)\n\(faults)", until: "20s")
-      #expect(end.field("m", "suspects") == .list([]) && end.unmetEventualInvariants.isEmpty, "\(detector)")
+      #expect(end.field("monitor", "suspects") == .list([]), "\(detector)")
+      #expect(end.unmetEventualInvariants.isEmpty, "\(detector)")
       #expect(nodes(end, wrong: true).contains("n1") && nodes(end, wrong: false) == ["n3"], "\(end.story)")
     }
   }
@@ -55,8 +57,8 @@ import Wording
     #expect(end.unmetEventualInvariants == ["the monitor suspects no live node"])
   }
   @Test func aMonitorThatRestartsSuspectsNobodyAndKeepsItsNotebook() throws {
-    let end = try play("heartbeat-fd", "2s crash n1\n5s crash m\n5500ms restart m", until: "6s")
-    #expect(end.field("m", "suspects") == .list([]))
+    let end = try play("heartbeat-fd", "2s crash n1\n5s crash monitor\n5500ms restart monitor", until: "6s")
+    #expect(end.field("monitor", "suspects") == .list([]))
     #expect(end.column("until", of: "suspicions") == [.time(.milliseconds(5_500))], "\(end.story)")
   }
 

@@ -7,7 +7,7 @@ import Testing
   }
 
   @Test(arguments: [
-    "isolate n1", "partition n1 | rest", "cut n1>n2", "cut all kind copy", "link n1-n2 loss 5%",
+    "isolate n1", "partition n1 | rest", "cut n1>n2", "cut all kind replicate", "link n1-n2 loss 5%",
     "link all 30ms", "slow n2 5", "clock n1 drift 50ppm", "set ack at_once", "set scheduling manual",
   ])
   func `repeating a command has no effect`(_ line: String) throws {
@@ -16,18 +16,19 @@ import Testing
     #expect(found.first?.time == Instant.zero + .seconds(2))
   }
 
-  @Test(arguments: ["1s heal", "1s mend n1-n2", "1s isolate n1\n2s mend n1-n2", "1s slow n1 1"])
+  @Test(arguments: ["1s heal", "1s restore n1-n2", "1s isolate n1\n2s restore n1-n2", "1s slow n1 1"])
   func `undoing a fault that isn't there has no effect`(_ script: String) throws {
     #expect(try ignored(script).map(\.reason) == [.redundant])
   }
 
   @Test func `refused commands and faults for unsent messages are listed in order`() throws {
-    let found = try ignored("1s drop n1>n2 copy#9\n2s restart n2")
+    let found = try ignored("1s drop n1>n2 replicate#9\n2s restart n2")
     #expect(found.map(\.reason) == [.messageNotSent, .refused(.isUp(NodeID(1)))])
   }
 
   @Test func `a fault that waits for a message counts only if it changes that message`() throws {
-    let found = try ignored("1s drop n1>n2 copy#1\n1s hold n1>n2 copy#1\n2s op n1 write greeting bye")
+    let found = try ignored(
+      "1s drop n1>n2 replicate#1\n1s hold n1>n2 replicate#1\n2s op n1 write greeting bye")
     #expect(found.map(\.command.name) == ["hold"])
   }
 
@@ -40,10 +41,10 @@ import Testing
       1s crash n3
       1s clock n1 +5ms
       1s clock n1 +5ms
-      2s mend n1>n2
+      2s restore n1>n2
       2s heal
       2s restart n3
-      2s op c read greeting
+      2s op user read greeting
       """
     #expect(try ignored(script) == [])
   }

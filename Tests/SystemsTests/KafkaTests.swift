@@ -5,8 +5,8 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of `Kafka`'s header. Nodes are 10 ms apart, and the shop has 1 ms to n1. Ana's payments go to
-/// partition 0, which n1 leads, and Ben's to partition 1, which n2 leads.
+/// The rules of `Kafka`'s header. Nodes are 10 ms apart, and the producer has 1 ms to n1. Ana's payments go
+/// to partition 0, which n1 leads, and Ben's to partition 1, which n2 leads.
 @Suite struct KafkaTests {
   private let lostWrite = HistoryGuarantee.lostAcked.promise
 
@@ -26,16 +26,16 @@ import Wording
   // MARK: Brokers
 
   @Test func `with acks all, a client is told ok when all in-sync replicas have its record`() throws {
-    let world = try world("1100ms op shop send ana 20", until: "2s")
-    let operation = try #require(world.operation(by: "shop")), returned = try #require(operation.returned)
+    let world = try world("1100ms op producer send ana 20", until: "2s")
+    let operation = try #require(world.operation(by: "producer")), returned = try #require(operation.returned)
     // 1 ms to n1, 10 ms to the followers, 10 ms until they ask for more, and 1 ms back.
     #expect(returned - operation.invoked == .milliseconds(22), "\(world.story)")
     #expect(place("HW", in: world) == .int(1))
   }
 
   private let early = """
-    1100ms op shop send ana 20
-    1105ms op shop send ana 30
+    1100ms op producer send ana 20
+    1105ms op producer send ana 30
     1110ms crash n1
     """
 
@@ -47,16 +47,16 @@ import Wording
     let all = try world(early)
     #expect(
       all.history.map(\.status) == [.ok, .ok] && records(all) == ["ana=20 x1", "ana=30 x1"], "\(all.story)")
-    #expect(broken(all) == [], "the shop has asked again, and n2 has taken the record")
+    #expect(broken(all) == [], "the producer has asked again, and n2 has taken the record")
   }
 
   @Test func `with acks zero, a client is told ok though no leader ever gets its record`() throws {
-    let world = try world("set acks zero\n1s cut n1>n2\n1100ms op shop send ben 20", until: "3s")
+    let world = try world("set acks zero\n1s cut n1>n2\n1100ms op producer send ben 20", until: "3s")
     #expect(world.history[0].status == .ok && records(world) == [], "\(world.story)")
   }
 
   @Test func `a record before the high watermark is booked, and none behind it`() throws {
-    let script = "set acks one\n1s cut n3>n1\n1100ms op shop send ana 20"
+    let script = "set acks one\n1s cut n3>n1\n1100ms op producer send ana 20"
     let early = try world(script, until: "1700ms")
     #expect(place("HW", in: early) == .int(0) && place("offset", in: early) == .int(0))
     // n3 is silent for too long, and leaves the in-sync replicas.
@@ -66,12 +66,12 @@ import Wording
   }
 
   @Test func `a follower that has caught up is in sync again`() throws {
-    let world = try world("1s crash n3\n3s op shop send ana 20\n4s restart n3", until: "6s")
+    let world = try world("1s crash n3\n3s op producer send ana 20\n4s restart n3", until: "6s")
     #expect(place("n3 out", in: world) == nil && records(world) == ["ana=20 x1"], "\(world.story)")
   }
 
   @Test func `with acks all, a record is refused when fewer than min_insync replicas are in sync`() throws {
-    let script = "1s crash n2\n1s crash n3\n4s op shop send ana 20"
+    let script = "1s crash n2\n1s crash n3\n4s op producer send ana 20"
     #expect(try world(script).history[0].status == .refused)
     #expect(try world("set min_insync 1\n" + script).history[0].status == .ok)
   }
@@ -85,7 +85,7 @@ import Wording
 
   private let away = """
     1s crash n3
-    3s op shop send ana 20
+    3s op producer send ana 20
     4s crash n1
     4s crash n2
     4s restart n3
@@ -110,7 +110,7 @@ import Wording
   @Test(arguments: ["n1", "n2", "n3"], ["", "wipe", "unsynced"])
   func `a broker that restarts leaves the ISR until it has caught up`(_ broker: String, _ kind: String) throws
   {
-    let script = "500ms op shop send ana 20\n1s crash \(broker) \(kind)\n1050ms restart \(broker)"
+    let script = "500ms op producer send ana 20\n1s crash \(broker) \(kind)\n1050ms restart \(broker)"
     #expect(place("\(broker) out", in: try world(script, until: "1065ms")) != nil)
     let later = try world(script, until: "2s")
     #expect(later.unmetEventualInvariants == [], "\(later.story)")
@@ -118,14 +118,14 @@ import Wording
   }
 
   @Test func `without broker epochs, a leader that restarts with an empty disk loses records`() throws {
-    let script = "500ms op shop send ana 20\n1s crash n1 wipe\n1050ms restart n1"
+    let script = "500ms op producer send ana 20\n1s crash n1 wipe\n1050ms restart n1"
     #expect(broken(try world("set broker_epochs off\n" + script, until: "3s")).contains(lostWrite))
   }
 
   @Test func `when the last in-sync replica loses its disk, the one that left before it leads`() throws {
     let script = """
       100ms crash n3
-      2s op shop send ana 20
+      2s op producer send ana 20
       2500ms crash n2
       4s crash n1 wipe
       4100ms restart n1
@@ -141,8 +141,8 @@ import Wording
   @Test func `a delayed ISR change can't bring back a broker that has since lost its disk`() throws {
     let script = """
       100ms crash n3
-      2s op shop send ana 20
-      3s clog n1>ctl for 400ms
+      2s op producer send ana 20
+      3s clog n1>controller for 400ms
       3s restart n3
       3200ms crash n3 wipe
       3200ms cut n3>n1
@@ -155,11 +155,12 @@ import Wording
 
   // MARK: Consumers
 
-  /// With 50 ms between the nodes, the bank books the payment 201 ms after it was sent, and app1 hears of
-  /// that 50 ms later.
+  /// With 50 ms between the nodes, the bank books the payment 201 ms after it was sent, and consumer1 hears
+  /// of that 50 ms later.
   private func crash(_ settings: String) throws -> any World {
     try world(
-      settings + "\nlink all 50ms\n1100ms op shop send ana 20\n1330ms crash app1\n4s op shop send ana 30",
+      settings + "\nlink all 50ms\n1100ms op producer send ana 20\n1330ms crash consumer1\n"
+        + "4s op producer send ana 30",
       until: "8s")
   }
 
@@ -185,9 +186,9 @@ import Wording
   }
 
   @Test func `a consumer takes over the partitions of a silent one, and gives them back`() throws {
-    let script = "1s crash app1\n5s restart app1"
-    #expect(try world(script, until: "4s").field("app2", "reads") == .list([.int(0), .int(1)]))
-    #expect(try world(script, until: "7s").field("app2", "reads") == .list([.int(1)]))
+    let script = "1s crash consumer1\n5s restart consumer1"
+    #expect(try world(script, until: "4s").field("consumer2", "reads") == .list([.int(0), .int(1)]))
+    #expect(try world(script, until: "7s").field("consumer2", "reads") == .list([.int(1)]))
   }
 
   // MARK: Under random faults

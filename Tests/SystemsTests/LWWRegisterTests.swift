@@ -8,13 +8,13 @@ import Wording
 /// The rules of `LWWRegister`'s header, one by one. Links take 75 ms, those of clients 2 ms.
 @Suite struct LWWRegisterTests {
   private func world(_ script: String, until end: String = "5s") throws -> any World {
-    try play("lww-register", seed: 8, "link a-A 2ms\nlink b-B 2ms\n" + script, until: end)
+    try play("lww-register", seed: 8, "link ann-A 2ms\nlink ben-B 2ms\n" + script, until: end)
   }
   private func titles(_ world: any World) -> [Value?] { ["A", "B"].map { world.field($0, "title") } }
   private let draftThenFinal = """
-    1s op a write title draft
-    1400ms op b read title
-    1500ms op b write title final
+    1s op ann write title draft
+    1400ms op ben read title
+    1500ms op ben write title final
     """
 
   @Test func aReplicaSaysOkAtOnceAndCopiesAfterwards() throws {
@@ -27,7 +27,7 @@ import Wording
     let skewed = try world("clock A +1200ms\n" + draftThenFinal)
     #expect(titles(skewed) == [.text("draft"), .text("draft")], "\(skewed.story)")
     #expect(skewed.history.map(\.status) == [.ok, .ok, .ok])
-    #expect(skewed.history[1].output == .text("draft"), "b had read it")
+    #expect(skewed.history[1].output == .text("draft"), "ben had read it")
     #expect(skewed.column("survives", of: "ops") == [.bool(true), .none, .bool(false)])
     #expect(skewed.field("B", "overruled") == .int(1))
     #expect(skewed.field("B", "stamp") == .list([.text("2.202s"), .text("A")]))
@@ -41,7 +41,7 @@ import Wording
   }
 
   @Test func ofEqualStampsTheHigherNodeWins() throws {
-    let world = try world("1s op a write title draft\n1s op b write title final")
+    let world = try world("1s op ann write title draft\n1s op ben write title final")
     #expect(titles(world) == [.text("final"), .text("final")])
   }
 
@@ -53,14 +53,14 @@ import Wording
   }
 
   @Test func aVersionCannotSaveAWriteThatKnewNothingOfTheOther() throws {
-    let script = "set stamp version\n1s op a write title x\n1010ms op a write title y\n"
-    let world = try world(script + "1050ms op b write title z")
+    let script = "set stamp version\n1s op ann write title x\n1010ms op ann write title y\n"
+    let world = try world(script + "1050ms op ben write title z")
     #expect(titles(world) == [.text("y"), .text("y")])
     #expect(world.rows(of: "lost_acked")?.count == 1 && world.violations == [])
   }
 
   @Test func copiesThatAreLostAreSentAgainUntilTheyArrive() throws {
-    let script = "1s cut A-B\n1s op a write title draft\n5s crash A\n6s restart A\n7s heal"
+    let script = "1s cut A-B\n1s op ann write title draft\n5s crash A\n6s restart A\n7s heal"
     let world = try world(script, until: "9s")
     #expect(titles(world) == [.text("draft"), .text("draft")])
     #expect(world.nextEventTime == nil, "nobody copies for ever: \(world.story.suffix(300))")

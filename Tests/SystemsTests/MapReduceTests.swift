@@ -77,7 +77,7 @@ import Wording
     throws
   {
     // Nobody can fetch from w5 when it crashes.
-    let world = try run("7900ms cut all kind fetch\n9s crash w5\n9s mend all kind fetch", until: "40s")
+    let world = try run("7900ms cut all kind fetch\n9s crash w5\n9s restore all kind fetch", until: "40s")
     let stopped = tasks(world).filter { $0.worker != "w5" && $0.state == "lost" }
     #expect(!stopped.isEmpty && stopped.allSatisfy { $0.task.hasPrefix("r") }, "\(stopped)")
     #expect(world.global("right") == .bool(true), "\(tasks(world))")

@@ -29,13 +29,13 @@ import Wording
 @Suite struct ReplicatedKVTests {
   @Test func aReadThroughACrashedReplicaIsAPauseNotAnError() throws {
     let end = try play(
-      "replicated-kv", "100ms op c read greeting\n1s crash n2\n2s op c read greeting", until: "5s")
+      "replicated-kv", "100ms op user read greeting\n1s crash n2\n2s op user read greeting", until: "5s")
     #expect(end.history.map(\.status) == [.ok, .ok], "\(end.story)")
     #expect(end.history.map(\.attempts) == [1, 2])
     #expect(end.history[1].output == .text("hello"))
   }
   @Test func aWriteReachesEveryReplica() throws {
-    let end = try play("replicated-kv", "100ms op c write greeting bye", until: "5s")
+    let end = try play("replicated-kv", "100ms op user write greeting bye", until: "5s")
     for node in ["n1", "n2", "n3"] { #expect(end.field(node, "values") == greeting("bye"), "\(end.story)") }
     #expect(end.history[0].status == .ok)
   }

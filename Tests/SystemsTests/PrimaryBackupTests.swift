@@ -5,7 +5,7 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of `PrimaryBackup`'s header, one by one. n1 and n2 are 20 ms apart, c has 20 ms to each.
+/// The rules of `PrimaryBackup`'s header, one by one. n1 and n2 are 20 ms apart, user has 20 ms to each.
 @Suite struct PrimaryBackupTests {
   private func world(_ script: String, until end: String = "10s") throws -> any World {
     try play("primary-backup", seed: 17, script, until: end)
@@ -61,7 +61,7 @@ import Wording
     let world = try world(
       """
       1s op n1 add ana
-      2s partition n1 c | n2
+      2s partition n1 user | n2
       3s op n2 promote
       4s op n1 add ben
       5s op n2 add cem

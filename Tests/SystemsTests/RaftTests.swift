@@ -201,7 +201,7 @@ private let safety = Raft.Store.safety.map(\.name)
 
   @Test func `a write whose answer was lost takes effect once, although its client asks again`() throws {
     let script = "100ms fire n1 election\n200ms cut n1>west\n300ms op west write cart book"
-    let once = try world(script + "\n600ms mend n1>west", until: "2s")
+    let once = try world(script + "\n600ms restore n1>west", until: "2s")
     #expect(once.history[0].status == .ok && once.history[0].attempts == 2 && once.violations == [])
     let twice = try world(script + "\nset sessions off", until: "2s")
     #expect(twice.violations == ["no write takes effect twice"], "\(twice.story)")

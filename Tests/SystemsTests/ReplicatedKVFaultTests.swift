@@ -4,11 +4,11 @@ import Wording
 
 @Suite struct ReplicatedKVFaultTests {
   /// A write at 100 ms: n2 hands it on, n1 copies it to both from 121 ms on.
-  private let write = "100ms op c write greeting bye\n"
+  private let write = "100ms op user write greeting bye\n"
   private let nodes = ["n1", "n2", "n3"]
 
   @Test func aDamagedCopyIsNoticedAndCopiedAgain() throws {
-    let end = try play("replicated-kv", write + "130ms corrupt n1>n3 copy#1", until: "5s")
+    let end = try play("replicated-kv", write + "130ms corrupt n1>n3 replicate#1", until: "5s")
     #expect(end.violations == [], "\(end.story)")
     for node in nodes { #expect(end.field(node, "values") == greeting("bye"), "\(end.story)") }
     let losses = (0..<end.traceCount).compactMap { end.traceLine($0).loss }
@@ -17,12 +17,12 @@ import Wording
 
   @Test func aDamagedCopyThatNobodyNoticesBreaksThePromise() throws {
     let end = try play(
-      "replicated-kv", "set checksum off\n" + write + "130ms corrupt n1>n3 copy#1", until: "5s")
+      "replicated-kv", "set checksum off\n" + write + "130ms corrupt n1>n3 replicate#1", until: "5s")
     #expect(end.violations.count == 1, "\(end.story)")
     #expect(end.field("n3", "values") != greeting("bye") && end.field("n1", "values") == greeting("bye"))
   }
 
-  @Test(arguments: ["110ms corrupt n2>n1 forward#1", "100500us corrupt c>n2 write#1"])
+  @Test(arguments: ["110ms corrupt n2>n1 forward#1", "100500us corrupt user>n2 write#1"])
   func aDamagedWriteThatNobodyNoticesIsAcknowledgedAndLost(_ fault: String) throws {
     let off = try play("replicated-kv", "set checksum off\n" + write + fault, until: "5s")
     #expect(off.history[0].status == .ok && off.rows(of: "lost_acked")?.count == 1, "\(off.story)")
@@ -31,7 +31,7 @@ import Wording
   }
 
   @Test func aDamagedAnswerThatNobodyNoticesIsReadAsItCame() throws {
-    let script = "100ms op c read greeting\n101500us corrupt n2>c reply#1"
+    let script = "100ms op user read greeting\n101500us corrupt n2>user reply#1"
     let off = try play("replicated-kv", "set checksum off\n" + script, until: "5s")
     #expect(off.history[0].output != .text("hello") && off.history[0].status == .ok, "\(off.story)")
     let on = try play("replicated-kv", script, until: "5s")
@@ -39,11 +39,11 @@ import Wording
   }
 
   @Test(arguments: [
-    "n2>n1 forward#1", "n1>n2 copy#1", "n1>n3 copy#1", "n2>n1 copied#1", "n3>n1 copied#1", "c>n2 write#1",
-    "n1>c reply#1", "c>n2 read#1", "n2>c reply#1",
+    "n2>n1 forward#1", "n1>n2 replicate#1", "n1>n3 replicate#1", "n2>n1 ack#1", "n3>n1 ack#1",
+    "user>n2 write#1", "n1>user reply#1", "user>n2 read#1", "n2>user reply#1",
   ])
   func everyKindOfMessageHasADamagedForm(_ message: String) throws {
-    let end = try play("replicated-kv", "corrupt \(message)\n" + write + "1s op c read k", until: "5s")
+    let end = try play("replicated-kv", "corrupt \(message)\n" + write + "1s op user read k", until: "5s")
     let notes = (0..<end.traceCount).map(end.traceLine).filter {
       $0.text.hasPrefix("\(message) is corrupted: ")
     }

@@ -60,7 +60,7 @@ import Wording
 
   /// 1 - 0.99^100 = 63 %.
   @Test(.long) func `with 100 servers, each slow once in 100 times, it is the same`() throws {
-    let nodes = (1...100).map { "n\($0)" } + ["lb", "front", "query", "merge", "rank"]
+    let nodes = (1...100).map { "n\($0)" } + ["lb", "web", "query", "root", "rank"]
     let script = """
       nodes \(nodes.joined(separator: " "))
       client user near lb

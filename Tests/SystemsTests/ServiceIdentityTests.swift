@@ -10,7 +10,7 @@ import Testing
     return try play("service-identity", lines.joined(separator: "\n")).history.last?.output?.description
   }
   private let home = "op gateway home ana", card = "op recs ask profile card ana"
-  private let films = "op recs ask profile films ana"
+  private let movies = "op recs ask profile movies ana"
 
   @Test(arguments: ["nothing", "caller", "token", "scoped"])
   func `no check stands in the way of an honest page`(_ check: String) throws {
@@ -29,11 +29,11 @@ import Testing
   }
   @Test func `a scope leaves the intruder only what recs needs`() throws {
     #expect(try answer("scoped", home, card) == "denied: bad scope")
-    #expect(try answer("scoped", home, films) == "Alien")
+    #expect(try answer("scoped", home, movies) == "Alien")
   }
   @Test func `a token expires by the clock of the service that checks it`() throws {
-    #expect(try answer("scoped", home, films, films, films) == "denied: bad time")
-    #expect(try answer("scoped", home, films, "clock profile -2s", films) == "Alien")
+    #expect(try answer("scoped", home, movies, movies, movies) == "denied: bad time")
+    #expect(try answer("scoped", home, movies, "clock profile -2s", movies) == "Alien")
     #expect(try answer("scoped", "clock profile +5s", home) == "denied: bad time")
   }
   @Test(arguments: ["a", "a b", "a b c", "a b c d e"])

@@ -28,7 +28,7 @@ import Wording
     throws
   {
     let world = try pool("policy fair")
-    #expect(worst(world) <= 120 && waiting("films", world) == 0, "\(worst(world))")
+    #expect(worst(world) <= 120 && waiting("videos", world) == 0, "\(worst(world))")
   }
   @Test(.long)
   func `a quota protects as well, but needs more servers, because idle ones help nobody`() throws {
@@ -57,7 +57,7 @@ import Wording
   }
   @Test func `with enough weight for the shop, six servers do the work of fifteen`() throws {
     let world = try pool("servers 6", "weight 5", until: "16s")
-    #expect(worst(world) <= 120 && waiting("films", world) == 0, "\(worst(world))")
+    #expect(worst(world) <= 120 && waiting("videos", world) == 0, "\(worst(world))")
   }
 
   private func violations(_ settings: [Command], seeds: Range<UInt64>) throws -> [String] {

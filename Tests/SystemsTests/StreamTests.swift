@@ -28,7 +28,7 @@ import Wording
     #expect(end.violations == [])
   }
   @Test func whatIsNotAcknowledgedIsSentAgainAfterTwiceTheTimeEachTime() throws {
-    let end = try stream("0s cut n1>n2 kind segment\n2s mend n1>n2 kind segment\nset give_up_after 60s")
+    let end = try stream("0s cut n1>n2 kind segment\n2s restore n1>n2 kind segment\nset give_up_after 60s")
     #expect(inbox(end) == [1, 2, 3, 4, 5], "\(end.story)")
     let sends = (0..<end.traceCount).map(end.traceLine).filter { $0.kind == .send }
     let times = sends.filter { $0.text.hasPrefix("segment number=1 ") }.map { $0.time.microseconds / 1_000 }
@@ -59,7 +59,7 @@ import Wording
   @Test func afterAReconnectWhatWasNotKnownToHaveArrivedComesAgain() throws {
     let end = try stream(Self.reconnect)
     #expect(inbox(end) == [1, 2, 3, 2, 3, 4, 5], "\(end.story)")
-    #expect(end.story.contains("reads 2, again") && end.violations == [])
+    #expect(end.story.contains("reads 2 again") && end.violations == [])
   }
   @Test func theReceiverStillHasTheConnectionThatTheSenderGaveUpUntilItIsReset() throws {
     // 3.5.1: a syn for another connection is answered with an acknowledgement of the one that is open.

@@ -11,14 +11,14 @@ import Wording
 
   @Test func theTokenGoesAroundAndTheClientIsToldItsNumber() throws {
     // Held for 200 ms, on its way for 10 ms.
-    let world = try play(Self.system, "300ms op c use", until: "1s")
+    let world = try play(Self.system, "300ms op user use", until: "1s")
     #expect(
       ["n1", "n2", "n3"].map { world.field($0, "number") } == [.int(4), .int(5), .int(3)], "\(world.story)")
     #expect(world.history[0].output == .int(4))
   }
 
   @Test func aTokenThatIsLostIsSentAgain() throws {
-    let world = try play(Self.system, "100ms cut n1>n2\n900ms mend n1>n2", until: "1100ms")
+    let world = try play(Self.system, "100ms cut n1>n2\n900ms restore n1>n2", until: "1100ms")
     #expect(world.field("n2", "state") == .text("holds"), "\(world.story)")
   }
 

@@ -13,7 +13,7 @@ import Wording
     set drift 0
     clock X +4ms
     clock Y -4ms
-    1s op c chain x y
+    1s op app chain x y
 
     """
   private static func reproduce(_ seed: UInt64, _ rest: String = "") -> Comment {
@@ -53,7 +53,7 @@ import Wording
 
   @Test(arguments: [(1, 480...500), (5, 98...100), (20, 24...25)])
   func oneKeyTakesOneTransactionForEachTwoEpsilon(_ epsilon: Int, _ rates: ClosedRange<Int>) throws {
-    let script = "set epsilon \(epsilon)ms\nset drift 0\n1s op c burst x 40"
+    let script = "set epsilon \(epsilon)ms\nset drift 0\n1s op app burst x 40"
     let end = try play("truetime", script, until: "4s")
     let answer = end.history[0].output?.description ?? "nothing"
     let rate = try #require(answer.split(separator: " ").first.flatMap { Int($0) }, "\(answer)")
@@ -61,7 +61,7 @@ import Wording
   }
 
   @Test func anotherKeyOfTheSameShardDoesNotWaitForIt() throws {
-    let end = try play("truetime", skewed + "2s op c burst x 10\n2s op c commit z", until: "4s")
+    let end = try play("truetime", skewed + "2s op app burst x 10\n2s op app commit z", until: "4s")
     func latency(_ number: Int) throws -> Duration {
       try #require(end.history[number].returned) - end.history[number].invoked
     }
@@ -89,7 +89,7 @@ import Wording
     #expect((2.0...2.02).contains(ratio), "\(ratio)")
   }
   /// One transaction a second, between two whole ones, on X and Y in turn.
-  private static let steady = (0..<90).map { "\($0)500ms op c commit \($0 % 2 == 0 ? "x" : "y")" }
+  private static let steady = (0..<90).map { "\($0)500ms op app commit \($0 % 2 == 0 ? "x" : "y")" }
     .joined(separator: "\n")
 
   private func micros(_ world: any World, _ field: String) throws -> [Int64] {
@@ -109,7 +109,7 @@ import Wording
       for seed in UInt64(1)...(isSweep ? 300 : 20) {
         var random = Random(seed: seed, stream: "clock errors")
         let errors = (0..<2).map { _ in random.microseconds(-5_000, through: 5_000) }
-        let chains = (1...20).map { "\($0 * 100)ms op c chain \($0 % 2 == 0 ? "x y" : "y x")" }
+        let chains = (1...20).map { "\($0 * 100)ms op app chain \($0 % 2 == 0 ? "x y" : "y x")" }
         let script = [
           "set wait \(wait)", "set epsilon 5ms", "set drift 0", "clock X \(signed(errors[0]))",
           "clock Y \(signed(errors[1]))",

@@ -9,9 +9,9 @@ import Wording
 @Suite struct VectorKVTests {
   /// Both sides of a cut write to the same key; then the network is whole again.
   private let cut = """
-    2s partition A P | B C Q
-    3s op P write plan tea
-    4s op Q write plan cake
+    2s partition A ann | B C ben
+    3s op ann write plan tea
+    4s op ben write plan cake
     6s heal
 
     """
@@ -39,7 +39,7 @@ import Wording
   }
 
   @Test func aMergeReplacesAllThatItsReplicaHoldsEverywhere() throws {
-    let end = try play("vector-kv", cut + "8s op P merge plan both", until: "10s")
+    let end = try play("vector-kv", cut + "8s op ann merge plan both", until: "10s")
     for node in nodes {
       #expect(end.field(node, "value") == .text("both [2 1 0]"), "\(end.story)")
       #expect(end.field(node, "sibling") == Value.none)
@@ -50,20 +50,20 @@ import Wording
   }
 
   @Test func aWriteWithoutAReadLeavesWhatItsClientHasNotSeen() throws {
-    let blind = try play("vector-kv", cut + "8s op P write plan mine", until: "10s")
+    let blind = try play("vector-kv", cut + "8s op ann write plan mine", until: "10s")
     #expect(blind.field("B", "value") == .text("mine [2 0 0]"), "\(blind.story)")
     #expect(blind.field("B", "sibling") == .text("cake [0 1 0]"))
-    let read = try play("vector-kv", cut + "8s op P read plan\n9s op P write plan mine", until: "11s")
+    let read = try play("vector-kv", cut + "8s op ann read plan\n9s op ann write plan mine", until: "11s")
     #expect(read.field("B", "value") == .text("mine [2 1 0]"), "\(read.story)")
-    #expect(read.operation(by: "P")?.status == .ok && read.field("B", "sibling") == Value.none)
+    #expect(read.operation(by: "ann")?.status == .ok && read.field("B", "sibling") == Value.none)
   }
 
   @Test func `a client takes what it knows along to another replica`() throws {
     let script = """
-      client P near A tries 2
-      1s op P write plan tea
-      2s cut P>A
-      2s op P write plan coffee
+      client ann near A tries 2
+      1s op ann write plan tea
+      2s cut ann>A
+      2s op ann write plan coffee
       """
     let end = try play("vector-kv", script, until: "6s")
     #expect(end.field("C", "value") == .text("coffee [1 1 0]"), "\(end.story)")
@@ -72,28 +72,28 @@ import Wording
 
   @Test func `a client that never heard ok for its first write makes a false sibling`() throws {
     let script = """
-      1s cut A>P
-      1s op P write plan tea
-      3s mend A>P
-      3s op P write plan coffee
+      1s cut A>ann
+      1s op ann write plan tea
+      3s restore A>ann
+      3s op ann write plan coffee
       """
     let end = try play("vector-kv", script, until: "6s")
     #expect(end.field("C", "value") == .text("tea [1 0 0]"), "\(end.story)")
     #expect(end.field("C", "sibling") == .text("coffee [0+2 0 0]"))
-    #expect(Set(end.column("client", of: "siblings")) == [.text("P")])
+    #expect(Set(end.column("client", of: "siblings")) == [.text("ann")])
   }
 
   /// With a plain version vector, both writes would have [0 1 0] as their past and [0 2 0] as the newer one.
   @Test func `two clients that have read the same keep both writes, also at one replica`() throws {
     let script = """
-      client P near A tries 2
-      client Q near B
+      client ann near A tries 2
+      client ben near B
       1s crash A
-      2s op Q write plan cake
-      3s op P write plan tea
+      2s op ben write plan cake
+      3s op ann write plan tea
       """
     let end = try play("vector-kv", script + "\n8s restart A", until: "12s")
-    #expect(end.operation(by: "P")?.status == .ok, "\(end.story)")
+    #expect(end.operation(by: "ann")?.status == .ok, "\(end.story)")
     for node in nodes {
       #expect(end.field(node, "value") == .text("cake [0 1 0]"), "\(end.story)")
       #expect(end.field(node, "sibling") == .text("tea [0 0+2 0]"))
@@ -102,7 +102,7 @@ import Wording
   }
 
   @Test func `a request that comes twice writes once`() throws {
-    let end = try play("vector-kv", "link P>A dup 100%\n1s op P write plan tea", until: "6s")
+    let end = try play("vector-kv", "link ann>A dup 100%\n1s op ann write plan tea", until: "6s")
     #expect(end.field("A", "value") == .text("tea [1 0 0]") && end.field("A", "sibling") == Value.none)
   }
 

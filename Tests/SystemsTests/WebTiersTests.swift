@@ -148,7 +148,7 @@ import Wording
       set rate \(rate)
       set databases 0
       set queue_cap 0
-      set patience 1d
+      set timeout 1d
       \(settings)
       """
     let world = try play("web-tiers", seed: seed, script, until: "\(seconds)s")

@@ -50,7 +50,7 @@ class Cluster(Widget):
             a, b = NODES[message % 5], NODES[(message * 3 + 1) % 5]
             share = ((self.frame + message * 17) % 60) / 60
             x, y = a[0] + 8 + (b[0] - a[0]) * share, a[1] + 2 + (b[1] - a[1]) * share
-            for offset, sign in enumerate("►have 2" if message % 2 else "►heartbeat 2"):
+            for offset, sign in enumerate("►ack 2" if message % 2 else "►heartbeat 2"):
                 if 0 <= int(y) < height and 0 <= int(x) + offset < width:
                     grid[int(y)][int(x) + offset] = (sign, MARK)
         return grid
@@ -143,7 +143,7 @@ class Peer(App):
                 f"Lamport     {self.frames}\nvector      [{self.frames},{self.frames},3,4,5]"
             )
             self.events.update(
-                "\n".join(f"{now - i / 100:.3f} ◄ n{i + 1}→n2  have epoch=2 count=0 round={self.frames}" for i in (2, 1, 0))
+                "\n".join(f"{now - i / 100:.3f} ◄ n{i + 1}→n2  ack epoch=2 count=0 round={self.frames}" for i in (2, 1, 0))
             )
             self.tape.update(f"E1 {'█' * 8} E2 {'▓' * (self.frames // 6 % 90)}│\n·  E  !  2s     4s     6s")
 

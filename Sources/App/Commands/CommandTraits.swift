@@ -33,7 +33,7 @@ enum CommandTarget {
   init?(of verb: String) {
     switch verb {
     case "crash", "restart", "freeze", "thaw", "isolate", "slow", "clock", "fire": self = .node
-    case "cut", "mend", "clog", "link": self = .link
+    case "cut", "restore", "clog", "link": self = .link
     case "drop", "duplicate", "hold", "release", "deliver", "corrupt": self = .message
     default: return nil
     }

@@ -10,7 +10,7 @@ struct DeliveriesPanel: Panel {
   static let keys = [
     TableRow(
       .enter(id), "enter", "deliver the selected message (or press its number)", "deliver",
-      "deliver n1>n2 copy#1", in: id),
+      "deliver n1>n2 replicate#1", in: id),
     TableRow(
       line: "view deliveries", title: "messages in flight; Enter or a number delivers one",
       command: "view deliveries"),

@@ -3,16 +3,16 @@ import Lessons
 import TUI
 import Wording
 
-extension PanelID { package static let dials = PanelID("dials") }
+extension PanelID { package static let dials = PanelID("settings") }
 
 /// The dials of the system, one in each line: up and down choose one, left and right turn it.
 struct DialsPanel: Panel {
   static let id = PanelID.dials
   static let keys = [
-    TableRow(line: "view dials", title: "all settings; arrows change them", command: "view dials")
+    TableRow(line: "view settings", title: "all settings; arrows change them", command: "view settings")
   ]
   static let isList = true
-  static let viewName: String? = "dials"
+  static let viewName: String? = "settings"
   static func isOpen(in play: Play) -> Bool { play.picture == id || play.named.contains(id) }
   static func invitation(in play: Play) -> String? { dials(in: play).first.map(sentence) }
 

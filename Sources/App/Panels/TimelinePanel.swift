@@ -56,7 +56,7 @@ struct TimelinePanel: Panel {
     switch kind {
     case .down: "down"
     case .frozen: "frozen"
-    case .cut: "cut"
+    case .cut: "partition"
     case .slow: "slow"
     }
   }
@@ -70,7 +70,7 @@ struct TimelinePanel: Panel {
     case .command("freeze"): .freeze
     case .command("restart"), .command("thaw"): .restart
     case .command("partition"), .command("isolate"), .command("cut"): .cut
-    case .command("heal"), .command("mend"): .repair
+    case .command("heal"), .command("restore"): .repair
     case .command("drop"): .act("d")
     case .command("duplicate"): .act("u")
     case .command("hold"): .act("o")

@@ -168,7 +168,8 @@ package struct HelpPane: Pane {
     }
     let legend: [(Glyph, Role, String)] = [
       (.done, .good, "done"), (.open, .text, "open"), (.message, .activeWire, "message"),
-      (.lost, .bad, "lost"), (.wall, .bad, "cut"), (.clog, .waiting, "clog"), (.playhead, .accent, "now"),
+      (.lost, .bad, "lost"), (.wall, .bad, "partition"), (.clog, .waiting, "clog"),
+      (.playhead, .accent, "now"),
     ]
     var spans: [Span] = []
     for (glyph, role, word) in legend {

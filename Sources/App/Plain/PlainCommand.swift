@@ -30,7 +30,7 @@ extension Play {
   var standing: [String] {
     let place = session.end <= session.now ? "" : ", rewound from \(minutes(session.end))"
     var out = ["At \(minutes(session.now)) of the run \(session.name), seed \(world.setup.seed)\(place)."]
-    if let fog { out.append("Showing only what \(roster.name(fog)) knows. Type fog off to exit.") }
+    if let fog { out.append("Showing only what \(roster.name(fog)) knows. Type node-view off to exit.") }
     out += world.nodes.filter { fog == nil ? !$0.isSpare : $0.id == fog }.map(sentence)
     if fog == nil { out += network + flights }
     out += seriesLines + panels.lines(in: self)

@@ -130,7 +130,7 @@ extension Play {
       guard let dial = world.parameters.first else { return row.command }
       return "set \(dial.name) \(dial.value)"
     case .paint: return roster.nodes.count > 1 ? "partition \(node) | rest" : row.command
-    case .fog: return "fog \(node)"
+    case .fog: return "node-view \(node)"
     case .move, .previousMessage: return ""
     case .nextLink where roster.nodes.count > 1: return "select \(node)>\(roster.nodes[1])"
     default: return row.command

@@ -148,6 +148,7 @@ extension Play {
     case .confirm:
       if goToWhy() { return [] }
       if world.isManual, focus != .lesson, case .message = selection { return deliverSelected() }
+      if let command = testCommand { return perform(command) }
       return perform(beginsRun ? ViewCommand.play : .next)
     case .back: return perform(ViewCommand.previous)
     case .spaceTime: return perform(spaceTimeSwitch)
@@ -193,7 +194,7 @@ extension Play {
     case .freezeOrThaw: return node { (world.condition(of: $1) == .frozen ? "thaw " : "freeze ") + $0 }
     case .slowNode: return node { "slow \($0) \(world.node($1).slowness == 1 ? 10 : 1)" }
     case .heal: return "heal"
-    case .cutOrMend: return selectedLink.map { (isCut($0) ? "mend " : "cut ") + name(of: $0) }
+    case .cutOrMend: return selectedLink.map { (isCut($0) ? "restore " : "cut ") + name(of: $0) }
     case .slowLink: return selectedLink.map(slowed)
     case .drop: return message { name, _ in "drop \(name)" }
     case .duplicate: return message { name, _ in "duplicate \(name)" }

@@ -72,10 +72,12 @@ extension Play {
   private mutating func flip(_ id: NodeID) {
     guard let side = painting?.sides[id] else { return }
     painting?.sides[id] = 1 - side
-    guard !roster.isClient(id) else { return }
-    for client in roster.ids where roster.client(client)?.near == roster.name(id) {
-      painting?.sides[client] = 1 - side
-    }
+    let name = roster.name(id)
+    let clients = roster.ids.filter { roster.client($0)?.near == name }
+    for client in clients { painting?.sides[client] = 1 - side }
+    // Name the clients, or the learner presses their numbers too and moves them back.
+    let company = clients.isEmpty ? "" : " along with " + clients.map(roster.name).joined(separator: ", ")
+    status = "Moved \(name) \(side == 0 ? "across" : "back")\(company). Press Enter to partition."
   }
 
   private mutating func cut() -> [Request] {

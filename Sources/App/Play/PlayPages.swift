@@ -61,6 +61,13 @@ extension Play {
     lesson?.stage == .open && lesson?.runEnd != nil && session.now == .zero && !isPlaying && comparing == nil
   }
 
+  /// What Enter does during a test: it starts the test, and then jumps to its end. Nil on other pages.
+  var testCommand: ViewCommand? {
+    guard let end = lesson?.testEnd, session.now < end else { return nil }
+    if session.now == .zero, !isPlaying { return ViewCommand.play }
+    return ViewCommand.seek(.instant(end - Instant.zero))
+  }
+
   /// Whether Enter plays a run: that of the page, or an earlier one again with one rule changed.
   var beginsRun: Bool {
     guard case .contrast(let contrast)? = lesson?.page.task, lesson?.awaitsReplay == true else {

@@ -10,7 +10,7 @@ extension Play {
   func wholeRecording() -> [String] {
     var session = session
     for said in lesson?.evidence.claims ?? [] { session.note(said.claim) }
-    if let seen = fog ?? (lesson?.evidence.verbs.contains("fog") == true ? roster.ids.first : nil) {
+    if let seen = fog ?? (lesson?.evidence.verbs.contains("node_view") == true ? roster.ids.first : nil) {
       session.note(fog: seen)
       if fog == nil { session.note(fog: nil) }
     }

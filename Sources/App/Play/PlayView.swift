@@ -203,6 +203,7 @@ extension Play {
     case .playOrPause: isPlaying ? "pause" : nil
     case .confirm where lesson?.isFinished == true: following == nil ? "lessons" : "next lesson"
     case .confirm where beginsRun: "play"
+    case .confirm where testCommand != nil: "run test"
     case .confirm: lesson?.isQuestionOpen == true ? "submit" : nil
     // In fog nobody else's state is told.
     case .crashOrRestart where fog != nil: nil

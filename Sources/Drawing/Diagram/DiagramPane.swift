@@ -114,11 +114,13 @@ package struct DiagramPane: Pane {
   }
   /// The word over a wall that reaches the upper edge.
   private func drawCut(_ lines: Lines, on canvas: inout Canvas, in rect: Rect) {
-    guard let top = lines.cutOver, top - 3 > rect.x, top + 4 < rect.maxX else { return }
-    let free = (top - 3...top + 3).allSatisfy { x in
-      !canvas[Point(x, rect.y)].scalar.properties.isAlphabetic
+    guard let top = lines.cutOver, top - 6 > rect.x, top + 7 < rect.maxX else { return }
+    let free = (top - 6...top + 6).allSatisfy { x in
+      let properties = canvas[Point(x, rect.y)].scalar.properties
+      return !properties.isAlphabetic && properties.numericType == nil
     }
-    if free { canvas.write(" CUT ", at: Point(top - 2, rect.y), style: theme.style(.bad).adding(.bold)) }
+    guard free else { return }
+    canvas.write(Lines.wallLabel, at: Point(top - 5, rect.y), style: theme.style(.bad).adding(.bold))
   }
 
   // MARK: - Cards and regions

@@ -30,14 +30,16 @@ package final class Lines {
     paths = Array(repeating: nil, count: width * width)
     if let wall { words = words(sides, wall) }
   }
+  /// The label on a wall, 11 columns wide. It's left out where it doesn't fit.
+  static let wallLabel = " PARTITION "
   /// The column in which the wall reaches the upper edge of the room.
   var cutOver: Int? { wallCells.first { $0.y == room.y && wall?.isStone(Point($0.x + 1, $0.y)) == false }?.x }
   /// Where the word fits into a level piece of a wall that does not reach the upper edge.
   var cutInside: Point? {
     guard let wall, cutOver == nil else { return nil }
     func isSeen(_ cell: Point) -> Bool { wall.isStone(cell) && !cardCells.contains(cell) }
-    return wallCells.last { last in (-8...0).allSatisfy { isSeen(Point(last.x + $0, last.y)) } }
-      .map { Point($0.x - 6, $0.y) }
+    return wallCells.last { last in (-14...0).allSatisfy { isSeen(Point(last.x + $0, last.y)) } }
+      .map { Point($0.x - 12, $0.y) }
   }
 
   /// The sizes of the sides, in each part of the room; in the boxes of regions they have a place already.

@@ -56,7 +56,7 @@ package struct LinkLayer {
   private func drawWall(on canvas: inout Canvas) {
     let style = pane.theme.style(.bad), sign = pane.theme.glyph(.wall)
     for cell in lines.wallCells { canvas[cell] = Cell(sign, style) }
-    if let place = lines.cutInside { canvas.write(" CUT ", at: place, style: style.adding(.bold)) }
+    if let place = lines.cutInside { canvas.write(Lines.wallLabel, at: place, style: style.adding(.bold)) }
     for word in lines.words { canvas.write(word.text, at: word.place, style: style) }
   }
 

@@ -317,7 +317,7 @@ struct MessageLayer {
   private func words(_ link: LinkView?) -> String {
     guard let link else { return "" }
     if link.isCut { return "cut" }
-    if link.isParted { return "CUT" }
+    if link.isParted { return "PARTITION" }
     var words: [String] = []
     if let end = link.cloggedUntil { words.append("clogged \(seconds(end - scene.now))") }
     if !link.cutKinds.isEmpty { words.append("no \(link.cutKinds.joined(separator: ", "))") }

@@ -28,7 +28,7 @@ struct NodeCard {
     let isBelow = isLong && note(width: rect.width).isEmpty
     // The lower edge says that a node is frozen or down.
     let badge = isBelow || (isLong && node.condition != .up) ? "" : badge
-    let title = name.fitted(to: max(3, rect.width - 7 - (badge.isEmpty ? 0 : badge.columns + 2)))
+    let title = name.fitted(to: max(3, rect.width - 6 - (badge.isEmpty ? 0 : badge.columns + 3)))
     let inner = rect.inset(by: 1), width = inner.width - 2
     let (lines, hidden) = isHidden ? ([], 0) : lines(width: width, count: inner.height)
     var frame = frame(title, badge, hidden: hidden, width: rect.width)
@@ -303,7 +303,7 @@ struct NodeCard {
       let heard = scene.heard[node.id].map { "\($0.text) \(age(of: $0))" }
       spans.append(Span(" \((heard ?? "?").fitted(to: max(1, rest)))", muted))
     } else if let side, side.size == nil {
-      spans.append(Span(" \(side.words)", .plain))
+      spans.append(Span(" " + (side.words.columns <= rest ? side.words : side.name), .plain))
     } else if node.isClient {
       spans.append(Span(" " + lastOperation(width: max(0, rest)), operationStyle))
     } else {

@@ -78,10 +78,17 @@ extension Core {
     }
   }
 
+  /// A command's line, with `restore` under its former name so that saved digests still match.
+  private func hashedText(of command: Command) -> String {
+    let text = CommandText(roster: setup.roster)
+    guard case .fault(.mend) = command else { return text.print(command) }
+    return "\(CommandText.formerRestore) \(text.arguments(of: command))"
+  }
+
   private func fold(contentOf record: TraceRecord, _ payloads: MessagePayloads, into digest: inout Digest) {
     let content = Int(record.content)
     switch record.kind {
-    case .command: digest.fold(CommandText(roster: setup.roster).print(trace.commands[content]))
+    case .command: digest.fold(hashedText(of: trace.commands[content]))
     case .send: digest.fold(payloads(record.content).description)
     case .damage:
       digest.fold(CommandText(roster: setup.roster).print(name(of: trace.messages[content])))

@@ -93,7 +93,7 @@ public struct LinkChange: Hashable, Sendable {
   }
 }
 
-/// The name of a message in a run: `s>c reply#1` is the first reply that s sent to c, counted from 1.
+/// The name of a message in a run: `n1>user reply#1` is the first reply that n1 sent to user.
 public struct MessageName: Hashable, Sendable {
   public var from: NodeID, to: NodeID
   public var kind: String

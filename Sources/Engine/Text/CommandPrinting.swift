@@ -21,7 +21,7 @@ extension Fault {
     case .partition: "partition"
     case .isolate: "isolate"
     case .cut: "cut"
-    case .mend: "mend"
+    case .mend: "restore"
     case .clog: "clog"
     case .heal: "heal"
     case .link: "link"

@@ -23,9 +23,15 @@ public struct CommandText: Sendable {
 
   /// The names of all commands.
   public static let names = [
-    "crash", "restart", "freeze", "thaw", "slow", "partition", "isolate", "cut", "mend", "clog", "heal",
+    "crash", "restart", "freeze", "thaw", "slow", "partition", "isolate", "cut", "restore", "clog", "heal",
     "link", "drop", "duplicate", "hold", "release", "deliver", "corrupt", "clock", "fire", "op", "set",
   ]
+
+  /// The former name of `restore`. Saved recordings contain it, so it's accepted but never offered.
+  static let formerRestore = "mend"
+
+  /// Whether a command can start with this word.
+  public static func isCommand(_ word: String) -> Bool { names.contains(word) || word == formerRestore }
 
   /// Words that cannot be the name of a node, client or group.
   public static let reservedNames = ["rest", "all"]
@@ -67,7 +73,9 @@ public struct CommandText: Sendable {
   /// Reads the commands of the rest of a line, at least one.
   public func parse(_ reader: inout TokenReader) throws(Diagnostic) -> [Command] {
     let start = reader
-    guard let name = reader.take(anyOf: CommandText.names) else {
+    let isFormer = !reader.isAtEnd && reader.take(word: CommandText.formerRestore)
+    let word: String? = isFormer ? "restore" : reader.take(anyOf: CommandText.names)
+    guard let name = word else {
       throw reader.unexpected(
         "a command (\(CommandText.names.joined(separator: ", ")))", among: CommandText.names)
     }
@@ -81,7 +89,7 @@ public struct CommandText: Sendable {
     return commands
   }
 
-  /// Reads the name of a message: `s>c reply#1`, `s>c reply#1 copy 2`.
+  /// Reads the name of a message: `n1>user reply#1`, `n1>user reply#1 copy 2`.
   public func parseMessage(
     _ text: String, at number: Int = 1, column: Int = 1
   ) throws(Diagnostic) -> MessageName {

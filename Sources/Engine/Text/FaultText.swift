@@ -5,7 +5,7 @@ extension CommandText {
     switch name {
     case "partition": return [try partition(&reader)]
     case "isolate": return [try isolation(&reader)]
-    case "cut", "mend":
+    case "cut", "restore":
       let links = try links(&reader)
       var kind: String?
       if reader.take(word: "kind") {

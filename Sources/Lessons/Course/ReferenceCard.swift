@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Sessions
 
@@ -117,7 +118,7 @@ package struct ReferenceCard: Equatable, Sendable {
     let text = CommandText(roster: lesson.scenario.roster)
     let all =
       solution.script.commands.map { Timed($0.position, text.print($0.content)) }
-      + solution.views.map { Timed($0.position, $0.content.replacing("_", with: " ")) }
+      + solution.views.map { Timed($0.position, Verbs.typed($0.content)) }
       + solution.claims.map { Timed($0.position, $0.content.text) }
       + solution.bookmarks.map { Timed($0.position, "bookmark \($0.content)") }
     return sortedByPosition(all).map { line($0, $0.content) }

@@ -18,7 +18,7 @@ package struct FenceKind: Sendable {
     FenceKind(
       "show", "show",
       [
-        "topology: role epoch", "panel: notebook runs", "panel: bars nodes epoch", "panel: curve tries lost",
+        "topology: role epoch", "panel: history runs", "panel: bars nodes epoch", "panel: curve tries lost",
         "runs: tries = count(ops)", "runs: lost = count(lost_acked)", "stamps: vector",
         "events: n1 3, n2 5", "judge: learner",
       ],
@@ -29,8 +29,8 @@ package struct FenceKind: Sendable {
         + ". matrix, tape, gantt and bars each show a table, which you can name after the panel: matrix "
         + "shows all of it, tape draws a log from left to right, gantt shows who did what and when, and "
         + "bars compares the numbers in one column. curve plots one point per run and takes the x and y "
-        + "axes (curve servers throughput), each a metric or a column in the table of runs. dials shows "
-        + "settings that the arrow keys adjust, and takes the settings to show and the metrics for its "
+        + "axes (curve servers throughput), each a metric or a column in the table of runs. settings has "
+        + "controls that the arrow keys adjust, and takes the settings to show and the metrics for its "
         + "frame. messages appear inside the cluster. space-time and charts replace the cluster, and so do "
         + "logs, tape, gantt and curve at 80x24. The others go next to it if there's room: runs (28 columns "
         + "of text), bars or deliveries at 80x24, and two of them at 100x30. Tab reaches the rest. runs: "
@@ -93,11 +93,11 @@ package struct FenceKind: Sendable {
     FenceKind(
       "solution", "solution ID", ["at 4s partition n1 | n2 n3", "until 12s"],
       "Commands that reach the goal with that id; `netsplit prove` runs them. They can include view "
-        + "commands (2s fog n3) and the learner's answers: how n1's third event relates to n2's fifth (3s "
-        + "label n1 3 n2 5 before), the order in which operations took effect (3s order b a c, or 3s order "
-        + "impossible c), or a snapshot taken after one event on each node (3s snapshot n1 3 n2 5 n3 4). A "
-        + "solution with only such answers applies to the run on screen. A goal that queries bookmarked "
-        + "runs needs one solution per run, each of which bookmarks it: 3s bookmark one."),
+        + "commands (2s node-view n3) and the learner's answers: how n1's third event relates to n2's "
+        + "fifth (3s label n1 3 n2 5 before), the order in which operations took effect (3s order b a c, or "
+        + "3s order impossible c), or a snapshot taken after one event on each node (3s snapshot n1 3 n2 5 "
+        + "n3 4). A solution with only such answers applies to the run on screen. A goal that queries "
+        + "bookmarked runs needs one solution per run, each of which bookmarks it: 3s bookmark one."),
     FenceKind(
       "stretch", "stretch [ID]", ["label: condition"], "An optional extra goal. It doesn't need a solution."
     ),

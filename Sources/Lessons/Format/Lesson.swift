@@ -170,8 +170,8 @@ package struct Layout: Equatable, Sendable {
 
   /// The panels that a lesson may open.
   package static let allPanels = [
-    "logs", "acked-writes", "notebook", "messages", "events", "space-time", "inspector", "charts", "history",
-    "runs", "curve", "matrix", "tape", "gantt", "bars", "deliveries", "dials",
+    "logs", "acked-writes", "messages", "events", "space-time", "inspector", "charts", "history",
+    "runs", "curve", "matrix", "tape", "gantt", "bars", "deliveries", "settings",
   ]
 
   /// Returns this layout after a later `show`, which replaces only what it contains, and always `events`.
@@ -301,7 +301,7 @@ package struct ReplayWithChange: Equatable, Sendable {
 package struct Solution: Equatable, Sendable {
   package var goal: String
   package var script: Script
-  /// Commands that change only the view. The line `2s fog n3` becomes `fog` at 2 s.
+  /// Commands that change only the view. The line `2s node-view n3` becomes `node_view` at 2 s.
   package var views: [Timed<String>] = []
   /// What the learner says of the run.
   package var claims: [Timed<Claim>] = []

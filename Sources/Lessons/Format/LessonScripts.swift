@@ -73,8 +73,8 @@ extension LessonReader {
 
   /// The view commands that a solution may contain. They do not change the run.
   private static let views = [
-    "play", "pause", "speed", "step", "seek", "mark", "select", "focus", "zoom", "view", "scale", "fog",
-    "why",
+    "play", "pause", "speed", "step", "seek", "mark", "select", "focus", "zoom", "view", "scale",
+    "node-view", "why",
   ]
 
   /// Parses a line such as `3s label n1 3 n2 5 before`. Returns nil for any other line.
@@ -108,7 +108,7 @@ extension LessonReader {
       try reader.expectEnd()
       return Timed(position, "step_back")
     }
-    if verb == "fog" {
+    if verb == "node-view" {
       let nodes = scenario?.roster.nodes ?? []
       let token = try reader.bare("a node", among: nodes)
       guard nodes.isEmpty || nodes.contains(token.text) else {
@@ -118,7 +118,7 @@ extension LessonReader {
       _ = reader.take()
     }
     try reader.expectEnd()
-    return Timed(position, verb)
+    return Timed(position, verb.replacing("-", with: "_"))
   }
 
   private mutating func script(_ fence: LessonSource.Fence) -> Script? {
@@ -197,11 +197,11 @@ extension LessonReader {
 
   private mutating func commandNames(_ text: String, at start: SourceLocation) -> [String] {
     if text.isEmpty { report(start, "allow: needs command names; omit it to allow everything") }
-    for (word, column) in text.words where !Verbs.all.contains(word) {
+    for (word, column) in text.words where !Verbs.all.contains(word.replacing("-", with: "_")) {
       let near = didYouMean(word, among: Verbs.all)
       report(start.line, start.column + column - 1, "\(quotedForMessage(word)) is not a command\(near)")
     }
-    return text.words.map(\.text).filter(Verbs.all.contains)
+    return text.words.map { $0.text.replacing("-", with: "_") }.filter(Verbs.all.contains)
   }
 
   /// Parses one line of a script, such as `every 500ms until 5m op client read greeting`.

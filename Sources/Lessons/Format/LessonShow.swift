@@ -65,7 +65,7 @@ extension LessonReader {
     switch (panel, table) {
     case ("curve", nil): return layout.columns.map(\.name) + numbers(in: scope?.schema.globals ?? [])
     case ("curve", let first?) where !first.contains(" "): return subjects(of: panel, after: nil, in: layout)
-    case ("dials", _): return scope?.schema.globals.map(\.name) ?? []
+    case ("settings", _): return scope?.schema.globals.map(\.name) ?? []
     case ("matrix", nil), ("bars", nil): return tables.map(\.name)
     case ("tape", nil): return tables.filter { $0.index(of: "index") != nil }.map(\.name)
     case ("gantt", nil): return tables.filter(\.isSchedule).map(\.name)
@@ -125,7 +125,7 @@ extension LessonReader {
     }
   }
 
-  /// Parses a column such as `c saw = client_view`.
+  /// Parses a column such as `client saw = client_view`.
   private mutating func runColumn(_ text: String, at place: SourceLocation, into layout: inout Layout) {
     guard let sign = text.firstIndex(of: "="), !text[..<sign].trimmed.isEmpty,
       !text[text.index(after: sign)...].trimmed.isEmpty

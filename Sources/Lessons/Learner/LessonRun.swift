@@ -166,7 +166,7 @@ package struct LessonRun: Sendable {
       note(judged)
       evidence.verbs.append(claim.verb)
     }
-    if recording.wasFogged { evidence.verbs.append("fog") }
+    if recording.wasFogged { evidence.verbs.append("node_view") }
     unscored = openPredictions
     switch page.task {
     case .read: stage = .done

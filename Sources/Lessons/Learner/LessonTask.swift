@@ -1,3 +1,4 @@
+import Engine
 import Sessions
 
 /// The task of the page, and what the learner still has to do for it.
@@ -50,6 +51,14 @@ extension LessonRun {
 
   /// Whether the lesson counts as done: it's finished, and its scorecard, if it has one, is passed.
   package var isPassed: Bool { isFinished && (lesson.scorecard == nil || grade?.isPassed == true) }
+
+  /// When the page's test ends, if it's still open. A test is a graded run whose solution has no commands.
+  package var testEnd: Instant? {
+    guard stage == .open, let name = page.runName, lesson.scorecard?.runs.contains(name) == true,
+      let id = page.goalID, let script = lesson.solution(of: id)?.script, script.commands.isEmpty
+    else { return nil }
+    return script.until?.instant
+  }
 
   /// The run that the scorecard judges: the latest of its runs in which the learner reached the goal.
   var scorecardRun: Run? {

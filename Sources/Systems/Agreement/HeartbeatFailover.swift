@@ -23,7 +23,7 @@ struct HeartbeatFailover: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "heartbeat-failover", version: 2, title: "Heartbeat failover",
+    name: "heartbeat-failover", version: 3, title: "Heartbeat failover",
     summary: "n1 is the primary and sends heartbeats. If they stop for long enough, a backup takes over.",
     sources: [
       "Oki & Liskov, Viewstamped Replication, PODC 1988",
@@ -69,7 +69,7 @@ struct HeartbeatFailover: System {
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     switch power {
     case .first:
-      let disk = Server.Disk(epoch: 1, followed: 1, votedFor: nodes.first, log: [])
+      let disk = Server.Disk(epoch: 1, logEpoch: 1, votedFor: nodes.first, log: [])
       return Server(id: id, nodes: nodes, settings: self, disk: disk, primary: nodes.first)
     case .restart(let disk) where persist:
       return Server(id: id, nodes: nodes, settings: self, disk: disk, primary: nil)
@@ -81,10 +81,10 @@ struct HeartbeatFailover: System {
   func epoch(of node: Server) -> Int? { node.disk.epoch }
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // A running primary serves its own log. If it crashes, a log of the latest epoch will be served.
-    let latest = replicas.compactMap { $0.disk?.followed }.max() ?? 0
+    let latest = replicas.compactMap { $0.disk?.logEpoch }.max() ?? 0
     var numbers: [Int] = []
     for replica in replicas {
-      guard let disk = replica.disk, replica.process?.role == .primary || disk.followed == latest else {
+      guard let disk = replica.disk, replica.process?.role == .primary || disk.logEpoch == latest else {
         continue
       }
       for entry in disk.log { if let number = entry.call { numbers.append(number) } }
@@ -99,21 +99,21 @@ struct HeartbeatFailover: System {
     enum Role: String, Sendable { case primary, backup, candidate }
     enum Message: NamedKinds {
       case heartbeat(epoch: Int, count: Int, round: Int)
-      case copy(epoch: Int, index: Int, entry: Entry)
+      case replicate(epoch: Int, index: Int, entry: Entry)
       /// The whole log of a new primary, or of a primary whose backup lacks entries.
-      case log(epoch: Int, entries: [Entry])
+      case syncLog(epoch: Int, entries: [Entry])
       /// How many entries of this epoch's log the sender holds; -1 if it does not have that log yet.
-      case have(epoch: Int, count: Int, round: Int)
-      case ask(epoch: Int, followed: Int, count: Int)
+      case ack(epoch: Int, count: Int, round: Int)
+      case requestVote(epoch: Int, logEpoch: Int, count: Int)
       case vote(epoch: Int)
-      static var kinds: [String] { ["heartbeat", "copy", "log", "have", "ask", "vote"] }
+      static var kinds: [String] { ["heartbeat", "replicate", "syncLog", "ack", "requestVote", "vote"] }
       var kind: Int {
         switch self {
         case .heartbeat: 0
-        case .copy: 1
-        case .log: 2
-        case .have: 3
-        case .ask: 4
+        case .replicate: 1
+        case .syncLog: 2
+        case .ack: 3
+        case .requestVote: 4
         case .vote: 5
         }
       }
@@ -122,7 +122,7 @@ struct HeartbeatFailover: System {
     struct Disk: Sendable {
       var epoch = 0
       /// The epoch of the primary from which this log comes.
-      var followed = 0
+      var logEpoch = 0
       var votedFor: NodeID?
       var log: [Entry] = []
     }
@@ -206,27 +206,27 @@ struct HeartbeatFailover: System {
       switch message {
       case .heartbeat(let epoch, let count, let round):
         guard follow(sender, epoch, &io) else { return }
-        let own = disk.followed == epoch ? disk.log.count : -1
-        io.send(.have(epoch: epoch, count: min(own, count), round: round), to: sender)
-      case .copy(let epoch, let index, let entry):
+        let own = disk.logEpoch == epoch ? disk.log.count : -1
+        io.send(.ack(epoch: epoch, count: min(own, count), round: round), to: sender)
+      case .replicate(let epoch, let index, let entry):
         guard follow(sender, epoch, &io) else { return }
-        if disk.followed == epoch, index == disk.log.count { disk.log.append(entry) }
+        if disk.logEpoch == epoch, index == disk.log.count { disk.log.append(entry) }
         io.send(
-          .have(epoch: epoch, count: disk.followed == epoch ? disk.log.count : -1, round: 0), to: sender)
-      case .log(let epoch, let entries):
+          .ack(epoch: epoch, count: disk.logEpoch == epoch ? disk.log.count : -1, round: 0), to: sender)
+      case .syncLog(let epoch, let entries):
         guard follow(sender, epoch, &io) else { return }
         adopt(entries, epoch, &io)
-        io.send(.have(epoch: epoch, count: disk.log.count, round: 0), to: sender)
-      case .have(let epoch, let count, let round):
+        io.send(.ack(epoch: epoch, count: disk.log.count, round: 0), to: sender)
+      case .ack(let epoch, let count, let round):
         if epoch > disk.epoch { return stepDown(epoch, &io) }
         guard role == .primary, epoch == disk.epoch else { return }
         held[sender.index] = max(held[sender.index], count)
         heard[sender.index] = max(heard[sender.index], round)
         if count < disk.log.count, round > 0 || count < 0 {
-          io.send(.log(epoch: epoch, entries: disk.log), to: sender)
+          io.send(.syncLog(epoch: epoch, entries: disk.log), to: sender)
         }
         acknowledge(&io)
-      case .ask(let epoch, let followed, let count): answer(sender, epoch, followed, count, &io)
+      case .requestVote(let epoch, let logEpoch, let count): answer(sender, epoch, logEpoch, count, &io)
       case .vote(let epoch):
         guard role == .candidate, epoch == disk.epoch, !votes.contains(sender) else { return }
         votes.append(sender)
@@ -249,7 +249,7 @@ struct HeartbeatFailover: System {
       if settings.dedupe, let index = disk.log.lastIndex(where: { $0.call == entry.call }) { return index }
       disk.log.append(entry)
       let index = disk.log.count - 1
-      for peer in peers { io.send(.copy(epoch: disk.epoch, index: index, entry: entry), to: peer) }
+      for peer in peers { io.send(.replicate(epoch: disk.epoch, index: index, entry: entry), to: peer) }
       return index
     }
     /// Answers the requests for which a majority holds the log and has answered a heartbeat since.
@@ -264,12 +264,12 @@ struct HeartbeatFailover: System {
     private mutating func reign(_ io: inout Effects<Self>) {
       role = .primary
       primary = id
-      disk.followed = disk.epoch
+      disk.logEpoch = disk.epoch
       held = nodes.map { _ in -1 }
       heard = nodes.map { _ in 0 }
       io.cancel(.promote)
       io.note("takes over as primary in epoch \(disk.epoch)")
-      io.broadcast(.log(epoch: disk.epoch, entries: disk.log), to: peers)  // StartView (VR Revisited)
+      io.broadcast(.syncLog(epoch: disk.epoch, entries: disk.log), to: peers)  // StartView (VR Revisited)
       beat(&io)
     }
 
@@ -293,14 +293,15 @@ struct HeartbeatFailover: System {
       }
       role = .candidate
       io.note("gets no heartbeats and requests votes in epoch \(disk.epoch)")
-      io.broadcast(.ask(epoch: disk.epoch, followed: disk.followed, count: disk.log.count), to: peers)
+      io.broadcast(
+        .requestVote(epoch: disk.epoch, logEpoch: disk.logEpoch, count: disk.log.count), to: peers)
       waitForPrimary(&io)
     }
     private mutating func answer(
-      _ candidate: NodeID, _ epoch: Int, _ followed: Int, _ count: Int, _ io: inout Effects<Self>
+      _ candidate: NodeID, _ epoch: Int, _ logEpoch: Int, _ count: Int, _ io: inout Effects<Self>
     ) {
       if epoch > disk.epoch { stepDown(epoch, &io) }
-      let isAsNew = (followed, count) >= (disk.followed, disk.log.count)
+      let isAsNew = (logEpoch, count) >= (disk.logEpoch, disk.log.count)
       guard epoch == disk.epoch, isAsNew, (disk.votedFor ?? candidate) == candidate, role != .primary else {
         return
       }
@@ -311,7 +312,7 @@ struct HeartbeatFailover: System {
     /// Whether `sender` is the primary to follow. A primary of an older epoch is told the newer epoch.
     private mutating func follow(_ sender: NodeID, _ epoch: Int, _ io: inout Effects<Self>) -> Bool {
       if epoch < disk.epoch {
-        io.send(.have(epoch: disk.epoch, count: -1, round: 0), to: sender)
+        io.send(.ack(epoch: disk.epoch, count: -1, round: 0), to: sender)
         return false
       }
       if epoch > disk.epoch { stepDown(epoch, &io) }
@@ -340,13 +341,13 @@ struct HeartbeatFailover: System {
     }
     /// Replaces the log by that of the primary, even where their entries differ.
     private mutating func adopt(_ entries: [Entry], _ epoch: Int, _ io: inout Effects<Self>) {
-      if disk.followed == epoch, entries.count < disk.log.count { return }  // an older log that arrived late
+      if disk.logEpoch == epoch, entries.count < disk.log.count { return }  // an older log that arrived late
       let dropped = disk.log.filter { !entries.contains($0) }
       if !dropped.isEmpty {
-        io.note("drops \(dropped.map(\.text).joined(separator: ", ")): epoch \(epoch) never had it")
+        io.note("discards \(dropped.map(\.text).joined(separator: ", ")) to match the primary's log")
       }
       disk.log = entries
-      disk.followed = epoch
+      disk.logEpoch = epoch
     }
   }
 }

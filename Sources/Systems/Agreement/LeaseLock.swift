@@ -1,20 +1,20 @@
 import Engine
 
-/// Workers add lines to one file. A lock with a lease lets in one worker at a time, and the file refuses a
+/// Workers add lines to one file. A lock with a lease lets in one worker at a time, and storage refuses a
 /// worker whose lease is over.
 ///
 /// A worker takes the lock, reads the file, adds its line to its copy, looks whether its lease still runs,
 /// and writes the whole copy back. It can be paused between the look and the write. Then its lease ends,
 /// another worker takes the lock, and both believe that they hold it.
-/// So each lease has a number, its fencing token, which is larger than all before. With `fencing all`, the
-/// file refuses reads and writes with a smaller token than it has seen. With `fencing writes`, it looks only
-/// at writes: one that comes between the read and the write of the next holder is taken, and lost afterwards.
+/// So each lease has a number, its fencing token, which is larger than all before. With `fencing all`,
+/// storage refuses reads and writes with a smaller token than it has seen. With `fencing writes`, it checks
+/// only writes: one that arrives between the next holder's read and write is accepted, and then lost.
 /// With `fencing off`, it takes everything: the classic bug.
 ///
 /// Source: Gray & Cheriton, Leases, SOSP 1989: the worker counts its lease from the moment at which it asked,
 /// and a lock service that was down waits for a whole lease. Burrows, The Chubby Lock Service, OSDI 2006,
 /// 2.4: sequencers, which are these tokens. Kleppmann, How to do distributed locking, 2016: the pause.
-/// Left out: copies of the lock service and of the file, and a lease that its holder makes longer.
+/// Left out: copies of the lock service and of storage, and a lease that its holder makes longer.
 struct LeaseLock: System {
   enum Fencing: String, CaseIterable, Sendable { case off, writes, all }
   var fencing = Fencing.all
@@ -25,19 +25,20 @@ struct LeaseLock: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "lease-lock", version: 2, title: "Leases and fencing tokens",
-    summary: "w1 and w2 append to a shared file. A worker may write only while it holds the lease.",
+    name: "lease-lock", version: 3, title: "Leases and fencing tokens",
+    summary: "worker1 and worker2 append to a shared file. Each may write only while it holds the lease.",
     sources: [
       "Gray & Cheriton, Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache "
         + "Consistency, SOSP 1989",
       "Burrows, The Chubby Lock Service for Loosely-Coupled Distributed Systems, OSDI 2006",
       "Kleppmann, How to do distributed locking, 2016",
     ],
-    leftOut: "replication of the lock service and the file, and lease renewal",
-    shape: .ring, nodes: ["w1", "lock", "w2", "file"], examples: ["add nuts", "add aspirin", "read"])
+    leftOut: "replication of the lock service and the storage server, and lease renewal",
+    shape: .ring, nodes: ["worker1", "lock", "worker2", "storage"],
+    examples: ["add nuts", "add aspirin", "read"])
   static let keepsOnlyLastWrite = false
   static let parameters: [Parameter<LeaseLock>] = [
-    .choice("fencing", \.fencing, "which requests the file rejects if their fencing token is stale"),
+    .choice("fencing", \.fencing, "which requests storage rejects if their fencing token is stale"),
     .time("lease", \.lease, .milliseconds(100)...(.seconds(600)), "how long a worker may hold the lock"),
     .time(
       "edit", \.edit, .milliseconds(1)...(.seconds(60)),
@@ -51,11 +52,11 @@ struct LeaseLock: System {
   ]
   static let tables: [Table<LeaseLock>] = [
     Table(
-      "writes", "every write that has reached the file, oldest first",
+      "writes", "every write that has reached storage, oldest first",
       [
         FieldSchema("worker", .node, "who sent it"), FieldSchema("token", .int, "its fencing token"),
-        FieldSchema("highest", .int, "the highest token the file had seen before it"),
-        FieldSchema("applied", .bool, "whether the file accepted it"),
+        FieldSchema("highest", .int, "the highest token storage had seen before it"),
+        FieldSchema("applied", .bool, "whether storage accepted it"),
       ]
     ) { run in
       (run.replicas.last?.disk?.writes ?? []).map {
@@ -68,7 +69,7 @@ struct LeaseLock: System {
       let tokens = all.filter(\.holds).map(\.token)
       return Set(tokens).count == tokens.count
     },
-    Invariant<Participant>("the file never accepts a write with a stale token") { all in
+    Invariant<Participant>("storage never accepts a write with a stale token") { all in
       all.allSatisfy { $0.disk.writes.last.map { !$0.isApplied || $0.token >= $0.highest } ?? true }
     },
   ]
@@ -120,7 +121,7 @@ struct LeaseLock: System {
 }
 
 extension LeaseLock {
-  /// A worker, the lock service, which is the second node, or the file, which is the last one.
+  /// A worker, the lock service, which is the second node, or the storage server, which is the last.
   struct Participant: Node {
     typealias Request = LeaseLock.Request
     enum Message: NamedKinds {
@@ -132,7 +133,7 @@ extension LeaseLock {
       case lines([Line], token: Int)
       case write([Line], token: Int)
       case written(token: Int)
-      /// The file has seen a larger token than this one.
+      /// Storage has seen a larger token than this one.
       case stale(token: Int)
       static var kinds: [String] {
         ["acquire", "grant", "release", "fetch", "lines", "write", "written", "stale"]
@@ -152,13 +153,13 @@ extension LeaseLock {
     }
     enum Timer: String, CaseIterable, NamedKinds { case edit, save, retry, lease }
     enum Step: String, CaseIterable, Sendable { case idle, acquiring, reading, editing, saving, writing }
-    /// A write that has reached the file.
+    /// A write that has reached storage.
     struct Write: Equatable, Sendable {
       let worker: NodeID, token: Int, highest: Int, isApplied: Bool
     }
-    /// What the lock service and the file must not forget. Workers keep nothing.
+    /// What the lock service and storage must not forget. Workers keep nothing.
     struct Disk: Sendable, Readable {
-      /// The last token that the lock gave, or the largest that the file has seen.
+      /// The last token that the lock gave, or the largest that storage has seen.
       var token = 0
       var holder: NodeID?
       var lines: [Line] = []
@@ -179,10 +180,10 @@ extension LeaseLock {
         ]
       }
     }
-    fileprivate enum Role { case worker, lock, file }
+    fileprivate enum Role { case worker, lock, storage }
     fileprivate struct Job: Sendable { let line: Line, call: CallID }
 
-    private let role: Role, nodes: [NodeID], lock: NodeID, file: NodeID
+    private let role: Role, nodes: [NodeID], lock: NodeID, storage: NodeID
     fileprivate(set) var settings: LeaseLock
     private(set) var disk: Disk
     /// What a worker has to do; it is busy with the first.
@@ -197,8 +198,8 @@ extension LeaseLock {
 
     init(id: NodeID, nodes: [NodeID], settings: LeaseLock, disk: Disk) {
       lock = nodes[min(1, nodes.count - 1)]
-      file = nodes[nodes.count - 1]
-      role = id == file ? .file : id == lock ? .lock : .worker
+      storage = nodes[nodes.count - 1]
+      role = id == storage ? .storage : id == lock ? .lock : .worker
       (self.nodes, self.settings, self.disk) = (nodes, settings, disk)
     }
     fileprivate var holds: Bool { [.reading, .editing, .saving, .writing].contains(step) }
@@ -214,7 +215,7 @@ extension LeaseLock {
       },
       NodeField(
         "token", .int,
-        "a worker's fencing token, the last one the lock issued, or the highest the file has seen",
+        "a worker's fencing token, the last one the lock issued, or the highest storage has seen",
         believes: .latest
       ) { $0.shownToken == 0 ? .none : .int($0.shownToken) },
       NodeField("lines", .list(.text), "the lines of the file, or of a worker's copy") {
@@ -229,7 +230,7 @@ extension LeaseLock {
       holds ? Badge("HOLD", tone: .strong) : step == .acquiring ? Badge("WAIT", tone: .waiting) : Badge()
     }
     private var shownToken: Int { role == .worker ? (holds ? token : 0) : disk.token }
-    private var shownLines: Value { .list((role == .file ? disk.lines : copy).map { .text($0.text) }) }
+    private var shownLines: Value { .list((role == .storage ? disk.lines : copy).map { .text($0.text) }) }
 
     mutating func start(_ io: inout Effects<Self>) {
       // Nobody knows how long the lease still runs that was given before the crash.
@@ -237,12 +238,12 @@ extension LeaseLock {
     }
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch (request, role) {
-      case (.read, .file): io.reply(.list(disk.lines.map { .text($0.text) }), to: call)
+      case (.read, .storage): io.reply(.list(disk.lines.map { .text($0.text) }), to: call)
       case (.add(let text), .worker):
         if jobs.contains(where: { $0.line.call == call.number }) { return }
         jobs.append(Job(line: Line(text: text, call: call.number), call: call))
         if jobs.count == 1 { ask(&io) }
-      case (.read, _): io.reply(.list([.text("ask"), .node(file)]), to: call, .refused)
+      case (.read, _): io.reply(.list([.text("ask"), .node(storage)]), to: call, .refused)
       case (.add, _): io.reply(.list([.text("ask"), .node(nodes[0])]), to: call, .refused)
       }
     }
@@ -276,7 +277,7 @@ extension LeaseLock {
       case (.edit, .editing), (.retry, .writing): look(&io)
       case (.save, .saving):
         step = .writing
-        io.send(.write(copy, token: token), to: file)
+        io.send(.write(copy, token: token), to: storage)
         io.setTimer(.retry, after: settings.retry)
       case (.retry, .acquiring): ask(&io)
       case (.retry, .reading): fetch(&io)
@@ -307,7 +308,7 @@ extension LeaseLock.Participant {
   }
   private mutating func fetch(_ io: inout Effects<Self>) {
     step = .reading
-    io.send(.fetch(token: token), to: file)
+    io.send(.fetch(token: token), to: storage)
     io.setTimer(.retry, after: settings.retry)
   }
   private mutating func change(_ lines: [LeaseLock.Line], _ io: inout Effects<Self>) {
@@ -351,7 +352,7 @@ extension LeaseLock.Participant {
   }
 }
 
-// MARK: - The file
+// MARK: - The storage server
 
 extension LeaseLock.Participant {
   /// Compares a token with the largest one so far, which it may become.

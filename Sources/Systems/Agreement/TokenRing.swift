@@ -14,12 +14,12 @@ struct TokenRing: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "token-ring", version: 1, title: "Token ring",
+    name: "token-ring", version: 2, title: "Token ring",
     summary: "Three stations pass a token around. Only the holder may use the shared resource.",
     sources: ["Le Lann, Distributed Systems: Towards a Formal Approach, IFIP Congress 1977"],
     leftOut: "bypassing a station that stays down, and regenerating a token lost with a disk",
-    shape: .ring, nodes: ["n1", "n2", "n3"], clients: [Client(name: "c", near: "n1", timeout: .seconds(2))],
-    examples: ["use"])
+    shape: .ring, nodes: ["n1", "n2", "n3"],
+    clients: [Client(name: "user", near: "n1", timeout: .seconds(2))], examples: ["use"])
   static let parameters: [Parameter<Self>] = [
     .time("hold", \.hold, .milliseconds(10)...(.seconds(1)), "how long a station holds or resends the token"),
     .flag("check", \.check, "whether a station ignores a token whose number it has already seen"),

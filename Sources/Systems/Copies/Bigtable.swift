@@ -22,7 +22,7 @@ struct Bigtable: System {
 
   static let tablets = ["a-d", "e-h", "i-l", "m-p", "q-t", "u-z"]
   static let servers = [NodeID(0), NodeID(1), NodeID(2)]
-  static let master = NodeID(3), lock = NodeID(4), files = NodeID(5)
+  static let master = NodeID(3), chubby = NodeID(4), gfs = NodeID(5)
   static func tablet(of key: String) -> Int {
     let letter = Int(key.lowercased().utf8.first ?? 0) - Int(UInt8(ascii: "a"))
     return min(max(0, letter / 4), tablets.count - 1)
@@ -30,15 +30,15 @@ struct Bigtable: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "bigtable", version: 2, title: "Bigtable",
+    name: "bigtable", version: 3, title: "Bigtable",
     summary:
       "Three tablet servers split a table. Their logs are in a shared file system, so any can take over.",
     sources: [
       "Chang et al., Bigtable: A Distributed Storage System for Structured Data, OSDI 2006",
       "Burrows, The Chubby Lock Service for Loosely-Coupled Distributed Systems, OSDI 2006",
     ],
-    leftOut: "replication of the files, lock service and master, and tablet splits",
-    shape: .tiers, nodes: ["t1", "t2", "t3", "master", "lock", "files"],
+    leftOut: "replication of GFS, Chubby and the master, and tablet splits",
+    shape: .tiers, nodes: ["t1", "t2", "t3", "master", "chubby", "gfs"],
     clients: [Client(name: "west", near: "t1"), Client(name: "east", near: "t2")],
     examples: ["write ana 20", "read ana", "write tom 5"])
   /// A lease needs clocks that run about equally fast.
@@ -52,7 +52,7 @@ struct Bigtable: System {
   ]
   static let invariants = [
     Invariant<Server>("every write in a memtable is also in the commit log") { nodes in
-      let logs = nodes.filter { $0.id == files }.flatMap(\.disk.logs)
+      let logs = nodes.filter { $0.id == gfs }.flatMap(\.disk.logs)
       return logs.isEmpty
         || nodes.allSatisfy { node in
           node.serving.allSatisfy { logs[$0.place].entries.starts(with: $0.entries) }
@@ -180,7 +180,7 @@ extension Bigtable {
         servers.contains($0.id) ? .list($0.servedTablets) : .none
       },
       NodeField("locked", .list(.node), "on the lock service: who holds a lock") {
-        $0.id == Bigtable.lock ? .list($0.lockHolders.map(Value.node)) : .none
+        $0.id == Bigtable.chubby ? .list($0.lockHolders.map(Value.node)) : .none
       },
     ]
     var badge: Badge { reading.isEmpty ? Badge() : Badge("LOAD", tone: .waiting) }
@@ -202,12 +202,12 @@ extension Bigtable {
       case master:
         assign(&io)
         for place in tablets.indices { tellServer(of: place, &io) }
-      case Bigtable.lock:
+      case Bigtable.chubby:
         endLeases(&io)
         tellMaster(&io)
-      case files: break
+      case gfs: break
       default:
-        io.send(.renew(lock: lock, at: io.monotonic), to: Bigtable.lock)
+        io.send(.renew(lock: lock, at: io.monotonic), to: Bigtable.chubby)
         for tablet in serving { writeNext(of: tablet, &io) }
       }
     }
@@ -285,7 +285,7 @@ extension Bigtable.Server {
   /// One change after the other, so that the memory has them in the order of the log.
   private func writeNext(of tablet: Bigtable.Tablet, _ io: inout Effects<Self>) {
     guard let next = tablet.waiting.first else { return }
-    io.send(.log(next.entry, Bigtable.Rows(place: tablet.place), token: tablet.token), to: Bigtable.files)
+    io.send(.log(next.entry, Bigtable.Rows(place: tablet.place), token: tablet.token), to: Bigtable.gfs)
   }
   /// The change is in the log. Now it goes to the memory, and its client is told ok (5.3).
   private mutating func applyNext(of place: Int, _ token: Int, _ call: Int, _ io: inout Effects<Self>) {
@@ -303,7 +303,7 @@ extension Bigtable.Server {
     guard number == lock, io.monotonic < leaseEnd, !isKnown else { return }
     asked.removeAll { $0.place == place }
     asked.append(Bigtable.Tablet(place: place, token: token))
-    io.send(.open(Bigtable.Rows(place: place), token: token), to: Bigtable.files)
+    io.send(.open(Bigtable.Rows(place: place), token: token), to: Bigtable.gfs)
   }
   private mutating func read(
     _ place: Int, _ token: Int, _ entries: [Entry], _ io: inout Effects<Self>
@@ -395,13 +395,13 @@ extension [Replica<Bigtable.Server>] {
   fileprivate func disk(of node: NodeID) -> Bigtable.Server.Disk {
     self[node.index].process?.disk ?? self[node.index].disk ?? Bigtable.Server.Disk()
   }
-  fileprivate var logs: [Bigtable.Log] { disk(of: Bigtable.files).logs }
+  fileprivate var logs: [Bigtable.Log] { disk(of: Bigtable.gfs).logs }
 }
 
 extension Bigtable {
   static let metrics: [Metric<Bigtable>] = [
     Metric("late_writes", .int, "writes that arrived after another server had opened the log") { run in
-      .int(run.replicas.disk(of: files).refused)
+      .int(run.replicas.disk(of: gfs).refused)
     }
   ]
   static let tables: [Table<Bigtable>] = [
@@ -413,7 +413,7 @@ extension Bigtable {
         FieldSchema("state", .symbol(["served", "loading", "offline"]), "whether its server is serving it"),
         FieldSchema("log", .text, "the writes in its log, oldest first"),
         FieldSchema("memtable", .text, "the writes in its server's memtable"),
-        FieldSchema("also", .node, "another server that thinks it owns the tablet"),
+        FieldSchema("stale_owner", .node, "another server that thinks it owns the tablet"),
         FieldSchema("moves", .int, "how many times it has been reassigned"),
       ]
     ) { run in
@@ -421,7 +421,7 @@ extension Bigtable {
       return replicas.disk(of: master).owners.enumerated().map { place, owner in
         let process = replicas[owner.server.index].process
         let tablet = process?.serving.first { $0.place == place && $0.token == owner.token }
-        let also = servers.first { server in
+        let staleOwner = servers.first { server in
           let tablets = replicas[server.index].process?.serving ?? []
           return server != owner.server && tablets.contains { $0.place == place }
         }
@@ -429,7 +429,7 @@ extension Bigtable {
           .text(tablets[place]), .node(owner.server),
           .text(tablet != nil ? "served" : process == nil ? "offline" : "loading"),
           .text(text(logs[place].entries)), .text(text(tablet?.entries ?? [])),
-          also.map(Value.node) ?? .none, .int(owner.token - 1),
+          staleOwner.map(Value.node) ?? .none, .int(owner.token - 1),
         ]
       }
     }

@@ -37,7 +37,7 @@ struct Kafka: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "kafka", version: 3, title: "Kafka",
+    name: "kafka", version: 4, title: "Kafka",
     summary:
       "Three brokers store two partitions of payments. Two consumers read them and post each to a bank.",
     sources: [
@@ -46,8 +46,8 @@ struct Kafka: System {
     ],
     leftOut:
       "controller replication, clients that find the leader themselves, and retention limits",
-    shape: .tiers, nodes: ["n1", "n2", "n3", "ctl", "app1", "app2", "bank"],
-    clients: [Client(name: "shop", near: "n1", tries: 3)], examples: ["send ana 20", "send ben 30"],
+    shape: .tiers, nodes: ["n1", "n2", "n3", "controller", "consumer1", "consumer2", "bank"],
+    clients: [Client(name: "producer", near: "n1", tries: 3)], examples: ["send ana 20", "send ben 30"],
     replicaCount: brokers.count)
   static let keepsOnlyLastWrite = false
   static let parameters: [Parameter<Kafka>] = [

@@ -21,7 +21,7 @@ struct PrimaryBackup: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "primary-backup", version: 2, title: "Primary-backup replication",
+    name: "primary-backup", version: 3, title: "Primary-backup replication",
     summary: "n1 accepts writes and replicates them to n2. An operator can promote n2.",
     sources: [
       "Alsberg & Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976",
@@ -29,7 +29,7 @@ struct PrimaryBackup: System {
     ],
     leftOut: "automatic failover, and a second backup", shape: .row,
     nodes: ["n1", "n2"],
-    clients: [Client(name: "c", near: "n1", tries: 2)], examples: ["add ana", "read", "promote"],
+    clients: [Client(name: "user", near: "n1", tries: 2)], examples: ["add ana", "read", "promote"],
     epoch: "epoch", leader: "primary", strip: "log")
   static let latency = Duration.milliseconds(20)
   static let keepsOnlyLastWrite = false

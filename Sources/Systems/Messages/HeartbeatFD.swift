@@ -24,14 +24,14 @@ struct HeartbeatFD: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "heartbeat-fd", version: 2, title: "Heartbeat failure detector",
-    summary: "n1, n2 and n3 send heartbeats, and the monitor m suspects any node that's silent for too long.",
+    name: "heartbeat-fd", version: 3, title: "Heartbeat failure detector",
+    summary: "n1, n2 and n3 send heartbeats, and the monitor suspects any node that's silent for too long.",
     sources: [
       "Chandra & Toueg, Unreliable Failure Detectors for Reliable Distributed Systems, JACM 1996",
       "Hayashibara, Défago, Yared & Katayama, The phi Accrual Failure Detector, SRDS 2004",
     ],
     leftOut: "gossip-based membership, and a second monitor",
-    shape: .tree, nodes: ["m", "n1", "n2", "n3"])
+    shape: .tree, nodes: ["monitor", "n1", "n2", "n3"])
   static let parameters: [Parameter<HeartbeatFD>] = [
     .time(
       "timeout", \.timeout, .milliseconds(10)...(.seconds(600)),

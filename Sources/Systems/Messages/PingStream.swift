@@ -13,12 +13,12 @@ struct PingStream: System {
   var transport = Transport.datagram
   var count = 5
   var interval = Duration.milliseconds(100)
-  var repeatAfter = Duration.milliseconds(200)
+  var rto = Duration.milliseconds(200)
   var giveUpAfter = Duration.seconds(1)
 
   init() {}
   static let description = SystemDescription(
-    name: "ping-stream", version: 1, title: "Datagrams and TCP",
+    name: "ping-stream", version: 2, title: "Datagrams and TCP",
     summary: "n1 sends the numbers 1 to 5 to n2, which records them as they arrive.",
     sources: [
       "Postel, User Datagram Protocol, RFC 768 (1980)",
@@ -34,7 +34,7 @@ struct PingStream: System {
     .time(
       "interval", \.interval, .milliseconds(1)...(.seconds(10)), "the time between sends"),
     .time(
-      "repeat_after", \.repeatAfter, .milliseconds(1)...(.seconds(10)),
+      "rto", \.rto, .milliseconds(1)...(.seconds(10)),
       "with tcp: the retransmission timeout, which doubles on each retry"),
     .time(
       "give_up_after", \.giveUpAfter, .milliseconds(1)...(.seconds(600)),
@@ -52,13 +52,13 @@ struct PingStream: System {
     Peer(receiver: id == nodes.first ? nodes.dropFirst().first : nil, stream: self)
   }
   func adjust(_ node: inout Peer) { node.stream = self }
-  fileprivate var patience: (again: Duration, giveUp: Duration) { (repeatAfter, giveUpAfter) }
+  fileprivate var patience: (retransmit: Duration, giveUp: Duration) { (rto, giveUpAfter) }
 
   struct Peer: Node {
     typealias Request = Never
     typealias Message = StreamMessage
     enum Timer: String, CaseIterable, NamedKinds {
-      case next, again
+      case next, retransmit
       case giveUp = "give_up"
     }
 
@@ -88,7 +88,7 @@ struct PingStream: System {
     var badge: Badge {
       let isOpening = source?.state == .opening
       return Badge(
-        receiver == nil ? "RECV" : isOpening ? "OPENS" : "SEND", tone: isOpening ? .waiting : .plain)
+        receiver == nil ? "RECV" : isOpening ? "SYN" : "SEND", tone: isOpening ? .waiting : .plain)
     }
     mutating func start(_ io: inout Effects<Self>) {
       if receiver != nil { io.setTimer(.next, after: stream.interval) }
@@ -96,7 +96,7 @@ struct PingStream: System {
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .next: sendNext(&io)
-      case .again: carryOut(source?.wake(.again, &io.random), &io)
+      case .retransmit: carryOut(source?.wake(.retransmit, &io.random), &io)
       case .giveUp: carryOut(source?.wake(.giveUp, &io.random), &io)
       }
     }
@@ -121,15 +121,16 @@ struct PingStream: System {
       let isRepeated = received.contains(number)
       let isLate = received.contains { $0 > number }
       received.append(number)
-      io.note("reads \(number)\(isRepeated ? ", again" : isLate ? " out of order" : "")")
+      io.note("reads \(number)\(isRepeated ? " again" : isLate ? " out of order" : "")")
     }
     private func carryOut(_ acts: [StreamSource.Act]?, _ io: inout Effects<Self>) {
       guard let acts, let receiver else { return }
       for act in acts {
         switch act {
         case .send(let message): io.send(message, to: receiver)
-        case .set(let timer, let delay): io.setTimer(timer == .again ? .again : .giveUp, after: delay)
-        case .cancel(let timer): io.cancel(timer == .again ? .again : .giveUp)
+        case .set(let timer, let delay):
+          io.setTimer(timer == .retransmit ? .retransmit : .giveUp, after: delay)
+        case .cancel(let timer): io.cancel(timer == .retransmit ? .retransmit : .giveUp)
         case .note(let text): io.note(text)
         }
       }

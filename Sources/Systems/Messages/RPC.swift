@@ -21,14 +21,14 @@ struct RPC: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "rpc", version: 2, title: "RPC retries and idempotency",
-    summary: "A client asks the server s to pay for an order, and retries if it gets no response.",
+    name: "rpc", version: 3, title: "RPC retries and idempotency",
+    summary: "A client asks the server to pay for an order, and retries if it gets no response.",
     sources: [
       "Birrell & Nelson, Implementing Remote Procedure Calls, ACM TOCS 2(1), 1984",
       "Helland, Idempotence Is Not a Medical Condition, ACM Queue 10(4), 2012",
     ],
-    leftOut: "overdraft checks (the balance can go negative)", shape: .row, nodes: ["s"],
-    clients: [Client(name: "c", near: "s", timeout: .seconds(1), tries: 3)],
+    leftOut: "overdraft checks (the balance can go negative)", shape: .row, nodes: ["server"],
+    clients: [Client(name: "user", near: "server", timeout: .seconds(1), tries: 3)],
     examples: ["pay o1 100", "check o1"])
   static let latency = Duration.milliseconds(50)
   static let keepsOnlyLastWrite = false

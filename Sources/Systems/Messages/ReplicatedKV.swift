@@ -24,12 +24,12 @@ struct ReplicatedKV: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "replicated-kv", version: 3, title: "Replicated key-value store",
+    name: "replicated-kv", version: 4, title: "Replicated key-value store",
     summary: "The leader, n1, replicates every write to n2 and n3. Any replica can serve reads.",
     sources: ["Alsberg & Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976"],
     leftOut: "leader failover (while n1 is down, no writes are accepted)",
     shape: .ring, nodes: ["n1", "n2", "n3"],
-    clients: [Client(name: "c", near: "n2", timeout: .milliseconds(500), tries: 2)],
+    clients: [Client(name: "user", near: "n2", timeout: .milliseconds(500), tries: 2)],
     examples: ["read greeting", "write greeting bye"], firstVoter: 0)
   static let latency = Duration.milliseconds(20)
   static let parameters: [Parameter<ReplicatedKV>] = [
@@ -107,10 +107,11 @@ struct ReplicatedKV: System {
       .message(.forward(.write(key: key, value: bitFlipped(value, &random)), call))
     case .message(.forward(.read(let key), let call)):
       .message(.forward(.read(key: bitFlipped(key, &random)), call))
-    case .message(.copy(let index, let entry)):
-      .message(.copy(index: index, entry: Entry(key: entry.key, value: bitFlipped(entry.value, &random))))
-    case .message(.copied(let count)): .message(.copied(count: count ^ 1))
-    case .message(.have(let count)): .message(.have(count: count ^ 1))
+    case .message(.replicate(let index, let entry)):
+      .message(
+        .replicate(index: index, entry: Entry(key: entry.key, value: bitFlipped(entry.value, &random))))
+    case .message(.ack(let count)): .message(.ack(count: count ^ 1))
+    case .message(.catchUp(let count)): .message(.catchUp(count: count ^ 1))
     case .request(let words):
       .request(
         words.dropLast() + words.suffix(1).map { Word(bitFlipped($0.text, &random), quoted: $0.isQuoted) })
@@ -129,19 +130,19 @@ struct ReplicatedKV: System {
     enum Message: NamedKinds {
       /// A client's request that is forwarded to the leader.
       case forward(KeyValueRequest, CallID)
-      case copy(index: Int, entry: Entry)
-      /// The number of entries that this replica holds, up to the copy that it answers.
-      case copied(count: Int)
-      /// The number of entries that this replica holds. It is sent after a start, or when a copy leaves a
-      /// gap, because the leader may assume another number.
-      case have(count: Int)
-      static var kinds: [String] { ["forward", "copy", "copied", "have"] }
+      case replicate(index: Int, entry: Entry)
+      /// The number of entries that this replica holds, up to the entry that it acknowledges.
+      case ack(count: Int)
+      /// Asks the leader for the entries after the first `count`. A follower sends it after a restart, or
+      /// when an entry would leave a gap, because the leader may assume another number.
+      case catchUp(count: Int)
+      static var kinds: [String] { ["forward", "replicate", "ack", "catchUp"] }
       var kind: Int {
         switch self {
         case .forward: 0
-        case .copy: 1
-        case .copied: 2
-        case .have: 3
+        case .replicate: 1
+        case .ack: 2
+        case .catchUp: 3
         }
       }
     }
@@ -195,10 +196,10 @@ struct ReplicatedKV: System {
     private func value(of key: String) -> String? { disk.log.last { $0.key == key }?.value }
 
     static let fields: [NodeField<Server>] = [
-      NodeField("role", .symbol(["leader", "replica"]), "whether it's the leader or a follower") {
-        .text($0.isLeader ? "leader" : "replica")
+      NodeField("role", .symbol(["leader", "follower"]), "whether it's the leader or a follower") {
+        .text($0.isLeader ? "leader" : "follower")
       },
-      NodeField("values", .list(.text), "the values that it holds") { .list($0.disk.values) },
+      NodeField("values", .list(.text), "the current value of each key") { .list($0.disk.values) },
       NodeField("log", .list(.text), "the writes it holds, oldest first") { node in
         .list(node.disk.log.map { .text($0.text) })
       },
@@ -206,13 +207,13 @@ struct ReplicatedKV: System {
         $0.isLeader ? .int(min($0.safeCount, $0.disk.log.count)) : .none
       },
     ]
-    var badge: Badge { isLeader ? Badge("LEAD", tone: .strong) : Badge("COPY") }
+    var badge: Badge { isLeader ? Badge("LEAD", tone: .strong) : Badge("FOLL") }
     mutating func start(_ io: inout Effects<Self>) {
       if let cutOff { io.note("discards \(cutOff.text), a torn write") }
       if isLeader {
-        copyAgain(&io)
+        resend(&io)
       } else if hasNews {
-        io.send(.have(count: disk.log.count), to: nodes[0])
+        io.send(.catchUp(count: disk.log.count), to: nodes[0])
       }
     }
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
@@ -232,38 +233,38 @@ struct ReplicatedKV: System {
       case .forward(.write(let key, let value), let call):
         append(Entry(key: key, value: value, call: call.number), call, &io)
       case .forward(.read(let key), let call): answer(key, call, &io)
-      case .copy(let index, let entry):
-        guard index <= disk.log.count else { return io.send(.have(count: disk.log.count), to: sender) }
+      case .replicate(let index, let entry):
+        guard index <= disk.log.count else { return io.send(.catchUp(count: disk.log.count), to: sender) }
         if index == disk.log.count || disk.log[index] != entry {
           disk.log.removeSubrange(index...)
           disk.log.append(entry)
           io.note("stores \(entry.text)")
         }
-        io.send(.copied(count: min(disk.log.count, index + 1)), to: sender)
-      case .copied(let count):
-        // Only a new count is answered with another copy. If duplicates were answered too, the copies would
+        io.send(.ack(count: min(disk.log.count, index + 1)), to: sender)
+      case .ack(let count):
+        // Only a new count is answered with another entry. If duplicates were answered too, messages would
         // multiply without end (Sorcerer's Apprentice Syndrome, RFC 1123, 4.2.3.1).
         guard isLeader, count > held[sender.index] else { return }
         held[sender.index] = min(count, disk.log.count)
         acknowledge(&io)
-        copyNext(to: sender, &io)
-      case .have(let count):
+        replicateNext(to: sender, &io)
+      case .catchUp(let count):
         guard isLeader else { return }
         held[sender.index] = min(count, disk.log.count)
-        copyNext(to: sender, &io)
+        replicateNext(to: sender, &io)
       }
     }
     private func answer(_ key: String, _ call: CallID, _ io: inout Effects<Self>) {
       io.reply(value(of: key).map(Value.text) ?? .none, to: call)
     }
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { resend(&io) }
 
     private mutating func append(_ entry: Entry, _ call: CallID, _ io: inout Effects<Self>) {
       // A request that arrives again is answered again, but its write would replace later ones.
       let known = disk.log.lastIndex { $0.call == entry.call }
       if known == nil {
         disk.log.append(entry)
-        for peer in nodes where peer != id { copyNext(to: peer, &io) }
+        for peer in nodes where peer != id { replicateNext(to: peer, &io) }
         io.setTimer(.retry, after: store.retry)
       }
       if store.ack == .atOnce {
@@ -283,14 +284,14 @@ struct ReplicatedKV: System {
       }
       waiting.removeAll { $0.count <= safe }
     }
-    private func copyNext(to peer: NodeID, _ io: inout Effects<Self>) {
+    private func replicateNext(to peer: NodeID, _ io: inout Effects<Self>) {
       let index = held[peer.index]
-      if index < disk.log.count { io.send(.copy(index: index, entry: disk.log[index]), to: peer) }
+      if index < disk.log.count { io.send(.replicate(index: index, entry: disk.log[index]), to: peer) }
     }
-    /// Sends copies again, because the network may have lost a copy or its answer.
-    private func copyAgain(_ io: inout Effects<Self>) {
+    /// Resends entries, because the network may have lost an entry or its ack.
+    private func resend(_ io: inout Effects<Self>) {
       let behind = nodes.filter { $0 != id && held[$0.index] < disk.log.count }
-      for peer in behind { copyNext(to: peer, &io) }
+      for peer in behind { replicateNext(to: peer, &io) }
       if !behind.isEmpty { io.setTimer(.retry, after: store.retry) }
     }
   }

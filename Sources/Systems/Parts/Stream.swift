@@ -33,7 +33,7 @@ enum StreamMessage: NamedKinds {
 /// Left out: closing, windows, congestion control, the receiver's own initial sequence number.
 struct StreamSource: Sendable {
   enum State: Sendable { case closed, opening, open }
-  enum Timer: Sendable { case again, giveUp }
+  enum Timer: Sendable { case retransmit, giveUp }
   /// An action that this end requests from its node.
   enum Act: Sendable {
     case send(StreamMessage), set(Timer, Duration), cancel(Timer), note(Note)
@@ -47,9 +47,9 @@ struct StreamSource: Sendable {
   private var base = 0
   private var wait = Duration.zero, isWaiting = false
   /// The time until the first retransmission, and the time until the connection is given up.
-  var patience: (again: Duration, giveUp: Duration)
+  var patience: (retransmit: Duration, giveUp: Duration)
 
-  init(patience: (again: Duration, giveUp: Duration)) { self.patience = patience }
+  init(patience: (retransmit: Duration, giveUp: Duration)) { self.patience = patience }
 
   /// The numbers that are sent in this connection.
   var inConnection: ArraySlice<Int> { written[base...] }
@@ -71,7 +71,7 @@ struct StreamSource: Sendable {
       return (known..<written.count).map { .send(segment($0)) } + startWaiting()
     case .ack(let next, connection) where state == .open: return acknowledge(base + next - 1)
     case .reset(connection) where state != .closed:
-      return [.note("is told that the connection is no more, and opens another")] + open(&random)
+      return [.note("gets a connection reset and reconnects")] + open(&random)
     // The other end still has a connection that this end has given up, so this end resets it (3.5.1).
     case .synack(let other), .ack(_, let other):
       return other == connection ? [] : [.send(.reset(connection: other))]
@@ -81,14 +81,14 @@ struct StreamSource: Sendable {
   mutating func wake(_ timer: Timer, _ random: inout Random) -> [Act] {
     guard isWaiting else { return [] }
     switch timer {
-    case .again:
+    case .retransmit:
       wait = wait * 2  // RFC 6298, 5.5: back off the timer
       let message = state == .opening ? .syn(connection: connection) : segment(known)
-      return [.send(message), .set(.again, wait)]
+      return [.send(message), .set(.retransmit, wait)]
     case .giveUp:
       let given = connection
       return [
-        .note("hears nothing for \(patience.giveUp), gives the connection up and opens another"),
+        .note("gets no ack for \(patience.giveUp), closes the connection and reconnects"),
         .send(.reset(connection: given)),
       ] + open(&random)
     }
@@ -106,15 +106,15 @@ struct StreamSource: Sendable {
   private mutating func startWaiting() -> [Act] {
     guard !isWaiting, state == .opening || known < written.count else { return [] }
     isWaiting = true
-    wait = patience.again
-    return [.set(.again, wait), .set(.giveUp, patience.giveUp)]
+    wait = patience.retransmit
+    return [.set(.retransmit, wait), .set(.giveUp, patience.giveUp)]
   }
   private mutating func acknowledge(_ count: Int) -> [Act] {
     guard count > known, count <= written.count else { return [] }
     known = count
     isWaiting = false
     let waiting = startWaiting()
-    return waiting.isEmpty ? [.cancel(.again), .cancel(.giveUp)] : waiting
+    return waiting.isEmpty ? [.cancel(.retransmit), .cancel(.giveUp)] : waiting
   }
 }
 

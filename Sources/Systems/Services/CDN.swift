@@ -23,7 +23,7 @@ struct CDN: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "cdn", version: 2, title: "Content delivery network",
+    name: "cdn", version: 3, title: "Content delivery network",
     summary: "Three edges cache the origin's videos. At 6 s, a new series draws a crowd.",
     sources: [
       "Nygren, Sitaraman & Sun, The Akamai Network, ACM SIGOPS OSR 44(3), 2010",
@@ -155,7 +155,7 @@ extension CDN {
       NodeField("wait", .time, "on an edge: the median wait of its last 20 viewers") {
         $0.audience.medianWait
       },
-      NodeField("hit_rate", .percent, "on an edge: the cache hit rate for its last 20 viewers") {
+      NodeField("hit_ratio", .percent, "on an edge: the cache hit ratio for its last 20 viewers") {
         $0.audience.recentHits
       },
       NodeField("queue", .int, "on the origin: videos waiting to be sent") {

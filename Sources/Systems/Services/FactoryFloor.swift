@@ -25,14 +25,14 @@ struct FactoryFloor: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "factory", version: 2, title: "IoT sensors and edge computing",
+    name: "factory", version: 3, title: "IoT sensors and edge computing",
     summary: "Old and new sensors report to the cloud through a gateway. The first oven will catch fire.",
     sources: [
       "Kleppmann, Designing Data-Intensive Applications, 2017, chapter 4",
       "Satyanarayanan, The Emergence of Edge Computing, IEEE Computer 50(1), 2017",
     ],
     leftOut: "wireless links, alerts for silent sensors, and putting out the fire",
-    shape: .tiers, nodes: ["s1", "s2", "s3", "gw", "cloud"], examples: ["upgrade"])
+    shape: .tiers, nodes: ["s1", "s2", "s3", "gateway", "cloud"], examples: ["upgrade"])
   static let latency = Duration.milliseconds(60)
   static let parameters: [Parameter<Self>] = [
     .choice("reads", \.reads, "which formats the gateway can read"),

@@ -34,7 +34,7 @@ struct HashPlacement: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "hash-placement", version: 3, title: "Consistent hashing",
+    name: "hash-placement", version: 4, title: "Consistent hashing",
     summary: "Four servers share 1,000 keys, which move as servers join and leave.",
     sources: [
       "Karger et al., Consistent Hashing and Random Trees, STOC 1997",
@@ -42,7 +42,7 @@ struct HashPlacement: System {
     ],
     leftOut: "replication, writes during a move, and hot keys",
     shape: .ring, nodes: ["A", "B", "C", "D", "E", "F"], clients: [Client(name: "admin", near: "A")],
-    examples: ["join E", "leave B", "weigh E 2", "find 17"], strip: "ring")
+    examples: ["join E", "leave B", "reweight E 2", "find 17"], strip: "ring")
   static let latency = Duration.milliseconds(50)
   static let parameters: [Parameter<HashPlacement>] = [
     .choice("placement", \.placement, "how keys are placed: hash mod N, or a hash ring"),
@@ -173,7 +173,7 @@ extension HashPlacement {
       [
         Usage("join", ["SERVER"], "adds a server to the cluster"),
         Usage("leave", ["SERVER"], "removes a server from the cluster"),
-        Usage("weigh", ["SERVER", "TIMES"], "multiplies a server's virtual nodes by 1 to 9"),
+        Usage("reweight", ["SERVER", "TIMES"], "multiplies a server's virtual nodes by 1 to 9"),
         Usage("find", ["KEY"], "returns the server that owns a key"),
       ]
     }
@@ -181,7 +181,7 @@ extension HashPlacement {
       switch (words.first?.text, words.count) {
       case ("join", 2): self = .change(server: words[1].text, weight: 1)
       case ("leave", 2): self = .change(server: words[1].text, weight: 0)
-      case ("weigh", 3):
+      case ("reweight", 3):
         guard let weight = Int(words[2].text), (1...9).contains(weight) else { return nil }
         self = .change(server: words[1].text, weight: weight)
       case ("find", 2): self = .find(key: words[1].text)

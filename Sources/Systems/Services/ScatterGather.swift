@@ -3,12 +3,12 @@ import Engine
 /// A search asks all index servers at once, and is as slow as the slowest of them.
 ///
 /// The pages of this course are dealt out in parts, one for each index server. A server answers in 10 ms, but
-/// once in `slow_once_in` times it takes 200 ms. The balancer `lb` passes a search to the front end `front`,
-/// which passes it to the query processor `query`. This asks one server for each part. They answer `merge`,
-/// the aggregator. When it has all parts, `rank` puts the pages in order, and `front` tells the user the best
+/// once in `slow_once_in` times it takes 200 ms. The balancer `lb` passes a search to the front end `web`,
+/// which passes it to the query processor `query`. This asks one server for each part. They answer `root`,
+/// the aggregator. When it has all parts, `rank` puts the pages in order, and `web` tells the user the best
 /// five.
 ///
-/// With `replicas`, each part lies on several servers. If an answer is missing after `hedge`, `merge` asks
+/// With `replicas`, each part lies on several servers. If an answer is missing after `hedge`, `root` asks
 /// the next server that has the part, and takes the answer that comes first. It waits for `deadline` at most,
 /// and then goes on without the missing parts. With `dedupe off`, it takes a second answer with the same part
 /// for another part. So it stops too early, and finds a page twice: the classic mistake.
@@ -30,7 +30,7 @@ struct ScatterGather: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "scatter-gather", version: 2, title: "Scatter-gather search",
+    name: "scatter-gather", version: 3, title: "Scatter-gather search",
     summary:
       "Each search fans out to all index servers, merges their results, and returns the top five pages.",
     sources: [
@@ -40,21 +40,21 @@ struct ScatterGather: System {
       "Robertson & Zaragoza, The Probabilistic Relevance Framework: BM25 and Beyond, 2009",
     ],
     leftOut: "caching of frequent searches, and queuing (extra load doesn't slow a server down)",
-    shape: .tiers, nodes: (1...20).map { "n\($0)" } + ["lb", "front", "query", "merge", "rank"],
+    shape: .tiers, nodes: (1...20).map { "n\($0)" } + ["lb", "web", "query", "root", "rank"],
     clients: [Client(name: "user", near: "lb", timeout: patience)],
     examples: ["search slow server", "search lost order"])
   static let latency = Duration.milliseconds(4)
   static let parameters: [Parameter<ScatterGather>] = [
     .time(
       "hedge", \.hedge, .zero...(.seconds(1)),
-      "how long merge waits before sending a hedged request to another replica"),
+      "how long root waits before sending a hedged request to another replica"),
     .time(
       "deadline", \.deadline, .milliseconds(10)...(.milliseconds(900)),
-      "how long merge waits before returning partial results"),
+      "how long root waits before returning partial results"),
     .count("replicas", \.copies, 1...3, "how many replicas each shard has"),
     .count("servers", \.servers, 1...1_000, "how many index servers are in use"),
     .count("slow_once_in", \.slowOnceIn, 0...1_000, "one in this many responses takes 200 ms; 0 for none"),
-    .flag("dedupe", \.dedupe, "whether merge drops duplicate responses for a shard"),
+    .flag("dedupe", \.dedupe, "whether root drops duplicate responses for a shard"),
   ]
   static let metrics: [Metric<ScatterGather>] = [
     Metric("searches", .int, "how many recent searches the metrics cover, up to 200") {
@@ -215,7 +215,7 @@ extension ScatterGather {
         $0.role == nil ? .int($0.pageCount) : .none
       },
       NodeField("open", .int, "its pending searches") { .int($0.open) },
-      NodeField("waits_for", .list(.node), "on merge: the servers the oldest search is still waiting for") {
+      NodeField("waits_for", .list(.node), "on root: the servers the oldest search is still waiting for") {
         $0.role == .aggregator ? .list($0.missing.map(Value.node)) : .none
       },
     ]

@@ -3,7 +3,7 @@ import Engine
 /// Tenants who share servers need fewer of them than tenants with servers of their own, because they are
 /// seldom busy at the same time.
 ///
-/// The shop is busy by day, and the reports are written at night. At noon, films sends `burst` jobs within an
+/// The shop is busy by day, and the reports are written at night. At noon, videos sends `burst` jobs in an
 /// hour. With `policy fifo`, the others wait behind these jobs (the classic mistake). With `policy fair`, the
 /// tenants have their turns: each gets an equal share of the servers while it needs them, and the shop gets
 /// `weight` times as much. What one of them does not use is there for the others. With `policy quota`, a
@@ -23,14 +23,14 @@ struct SharedPool: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "shared-pool", version: 2, title: "Multi-tenant server pool",
-    summary: "A shop, a reporting service and a film studio share nine servers. One second is one hour.",
+    name: "shared-pool", version: 3, title: "Multi-tenant server pool",
+    summary: "A shop, a reporting service and a video studio share nine servers. One second is one hour.",
     sources: [
       "Demers, Keshav & Shenker, Analysis and Simulation of a Fair Queueing Algorithm, SIGCOMM 1989",
       "Goyal, Vin & Cheng, Start-time Fair Queuing, SIGCOMM 1996",
     ],
     leftOut: "contention for memory, disk and network",
-    shape: .row, nodes: ["shop", "reports", "films", "pool"])
+    shape: .row, nodes: ["shop", "reports", "videos", "pool"])
   static let latency = Duration.microseconds(500)
   static let parameters: [Parameter<SharedPool>] = [
     .choice("policy", \.policy, "scheduling policy: oldest request first, round-robin by tenant, or quotas"),
@@ -38,14 +38,14 @@ struct SharedPool: System {
     .count(
       "weight", \.weight, 1...10,
       "with the fair policy: how many turns the shop gets for each of another tenant's"),
-    .count("burst", \.burst, 0...10_000, "how many jobs the film studio submits at noon"),
+    .count("burst", \.burst, 0...10_000, "how many jobs the video studio submits at noon"),
     .time("timeout", \.patience, .seconds(1)...(.seconds(86_400)), "how long a tenant waits for a response"),
   ]
   static let metrics: [Metric<SharedPool>] = [
     Metric("shop_worst", .time, "the shop's worst p99 latency so far") {
       .time(.microseconds($0.tenant(0)?.worst ?? 0))
     },
-    Metric("unfinished", .int, "how many of the film studio's jobs are unfinished") {
+    Metric("unfinished", .int, "how many of the video studio's jobs are unfinished") {
       .int($0.tenant(2)?.requests.waiting ?? 0)
     },
     Metric("unused", .percent, "the share of server time spent idle since the start") {
@@ -58,7 +58,7 @@ struct SharedPool: System {
       "reports",
       "responses to the reporting service", unit: .perSecond, chart: "Responses"
     ) { $0.answers(to: 1) },
-    Series("films", "responses to the film studio", unit: .perSecond, chart: "Responses") {
+    Series("videos", "responses to the video studio", unit: .perSecond, chart: "Responses") {
       $0.answers(to: 2)
     },
     Series("shop_p99", "the shop's p99 latency", unit: .milliseconds, chart: "Shop latency") {
@@ -318,7 +318,7 @@ extension SharedPool {
     mutating func spend(_ work: Int64) { spent += work }
     /// Ends a second.
     mutating func measure(servers: Int) { offered += Int64(servers) * 1_000_000 }
-    /// `sssf.....`: three servers work for the shop, and one for films.
+    /// `sssv.....`: three servers work for the shop, and one for videos.
     func signs(of count: Int) -> String {
       let names = SharedPool.description.nodes
       let busy = servers.current.map(\.sender.index).ordered().map { names[$0].prefix(1) }.joined()

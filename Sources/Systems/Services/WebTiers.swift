@@ -32,7 +32,7 @@ struct WebTiers: System {
   var policy = Policy.twoChoices
   var slowWeb = 0
   var queueCap = 200
-  var patience = Duration.seconds(10)
+  var timeout = Duration.seconds(10)
 
   /// The mean work for one request, in microseconds: 50 pages a second, and 120 answers of a database.
   static let pageWork: Int64 = 20_000, queryWork: Int64 = 8_333
@@ -43,7 +43,7 @@ struct WebTiers: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "web-tiers", version: 2, title: "Scaling a web application",
+    name: "web-tiers", version: 3, title: "Scaling a web application",
     summary: "Users request pages from web servers, which query a database. Every server has a queue.",
     sources: [
       "Kleinrock, Queueing Systems, volume 1, 1975, chapter 3",
@@ -66,7 +66,7 @@ struct WebTiers: System {
     .count(
       "queue_cap", \.queueCap, 0...100_000,
       "the queue length at which a server rejects requests; 0 for no limit"),
-    .time("patience", \.patience, .seconds(1)...(.seconds(86_400)), "how long a user waits for a page"),
+    .time("timeout", \.timeout, .seconds(1)...(.seconds(86_400)), "how long a user waits for a page"),
   ]
   static let metrics: [Metric<WebTiers>] = [
     Metric("pages", .int, "pages served per second, averaged over the last 5 s") {
@@ -124,7 +124,7 @@ struct WebTiers: System {
     }
   }
   /// A request that was lost counts as slow only when its user gives up.
-  var recovery: Duration { max(Self.settling, patience + .seconds(20)) }
+  var recovery: Duration { max(Self.settling, timeout + .seconds(20)) }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Computer {
     var passed = 0
@@ -251,8 +251,8 @@ extension WebTiers {
       case .second:
         io.setTimer(.second, after: .seconds(1))
         station.measure(at: now, workers: workers)
-        let patience = settings.patience.inMicroseconds, lost = dealer.giveUp(before: now - patience)
-        users?.giveUp(lost, after: patience, at: now)
+        let timeout = settings.timeout.inMicroseconds, lost = dealer.giveUp(before: now - timeout)
+        users?.giveUp(lost, after: timeout, at: now)
         users?.measure(at: now)
       case .check:
         io.setTimer(.check, after: .seconds(1))

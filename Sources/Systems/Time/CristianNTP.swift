@@ -23,14 +23,14 @@ struct CristianNTP: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "cristian-ntp", version: 2, title: "Clock synchronization",
-    summary: "c asks s for the time every 16 s and corrects its own clock.",
+    name: "cristian-ntp", version: 3, title: "Clock synchronization",
+    summary: "A website asks a time server for the time every 16 s and corrects its own clock.",
     sources: [
       "Cristian, Probabilistic Clock Synchronization, Distributed Computing 3, 1989",
       "Mills and others, Network Time Protocol Version 4, RFC 5905 (2010)",
     ],
     leftOut: "strata, server selection, and correcting the clock's frequency",
-    shape: .row, nodes: ["s", "c"], examples: ["lease 500ms"])
+    shape: .row, nodes: ["server", "site"], examples: ["lease 500ms"])
   static let latency = Duration.milliseconds(50)
   static let parameters: [Parameter<CristianNTP>] = [
     .time("poll", \.poll, .seconds(1)...(.seconds(131_072)), "the polling interval"),
@@ -41,7 +41,7 @@ struct CristianNTP: System {
       "step_above", \.stepAbove, .zero...(.seconds(86_400)),
       "the step threshold: larger offsets are stepped, and smaller ones slewed"),
     .count("slew", \.slew, 1...100_000, "the slew rate, in microseconds per second"),
-    .time("turnaround", \.turnaround, .zero...(.seconds(10)), "how long s takes to respond"),
+    .time("turnaround", \.turnaround, .zero...(.seconds(10)), "how long the server takes to respond"),
     .choice("lease_by", \.leaseBy, "which clock times a lease: the wall clock or the monotonic clock"),
   ]
   static let invariants = [
@@ -122,7 +122,7 @@ struct CristianNTP: System {
       NodeField("role", .symbol(["server", "client"]), "whether it's the time server or a client") {
         .text($0.isServer ? "server" : "client")
       },
-      NodeField("offset", .time, "its estimate of how far ahead s is, from the last sample it used") {
+      NodeField("offset", .time, "how far ahead it thinks the server is, from the last sample it used") {
         $0.latest == nil ? .none : .time($0.offset)
       },
       NodeField("delay", .time, "that sample's round-trip delay") { node in
@@ -132,8 +132,8 @@ struct CristianNTP: System {
         node.latest.map { .time($0.delay / 2) } ?? .none
       },
       NodeField("t1", .time, "when it sent the request, by its own clock") { time($0.latest?.t1) },
-      NodeField("t2", .time, "when s received the request, by s's clock") { time($0.latest?.t2) },
-      NodeField("t3", .time, "when s replied, by s's clock") { time($0.latest?.t3) },
+      NodeField("t2", .time, "when the server got the request, by its clock") { time($0.latest?.t2) },
+      NodeField("t3", .time, "when the server replied, by its clock") { time($0.latest?.t3) },
       NodeField("t4", .time, "when it received the reply, by its own clock") { time($0.latest?.t4) },
       NodeField("missed", .int, "unanswered requests since the last reply") {
         $0.isServer ? .none : .int($0.missed)

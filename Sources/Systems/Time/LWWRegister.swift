@@ -18,7 +18,7 @@ struct LWWRegister: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "lww-register", version: 3, title: "Last write wins",
+    name: "lww-register", version: 4, title: "Last write wins",
     summary: "A and B both accept writes. When two writes conflict, the higher timestamp wins.",
     sources: [
       "Johnson & Thomas, The Maintenance of Duplicate Databases, RFC 677 (1975)",
@@ -26,7 +26,7 @@ struct LWWRegister: System {
     ],
     leftOut: "deletes, and restoring a replica that lost its disk",
     shape: .row, nodes: ["A", "B"],
-    clients: [Client(name: "a", near: "A"), Client(name: "b", near: "B")],
+    clients: [Client(name: "ann", near: "A"), Client(name: "ben", near: "B")],
     examples: ["write title draft", "write title final", "read title"])
   static let latency = Duration.milliseconds(75)
   static let parameters: [Parameter<LWWRegister>] = [

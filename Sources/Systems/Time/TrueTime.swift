@@ -20,11 +20,11 @@ struct TrueTime: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "truetime", version: 1, title: "TrueTime and commit wait",
-    summary: "c commits transactions on shards X and Y, which timestamp them with TT.now().latest.",
+    name: "truetime", version: 2, title: "TrueTime and commit wait",
+    summary: "An app commits transactions on shards X and Y, which timestamp them with TT.now().latest.",
     sources: ["Corbett et al., Spanner: Google's Globally-Distributed Database, OSDI 2012"],
     leftOut: "Paxos groups, cross-shard transactions, reads, and time masters",
-    shape: .row, nodes: ["c", "X", "Y"], examples: ["commit x", "chain x y", "burst x 20"])
+    shape: .row, nodes: ["app", "X", "Y"], examples: ["commit x", "chain x y", "burst x 20"])
   static let latency = Duration.milliseconds(1)
   static let parameters: [Parameter<TrueTime>] = [
     .flag("wait", \.wait, "whether a commit waits until its timestamp is definitely in the past"),
@@ -60,7 +60,7 @@ struct TrueTime: System {
         FieldSchema(
           "commit_wait", .time, "the time from its timestamp to its response, by its shard's clock"),
         FieldSchema("epsilon", .time, "half the width of TT.now() when it was timestamped"),
-        FieldSchema("returned", .bool, "whether c has received the response"),
+        FieldSchema("returned", .bool, "whether the app has received the response"),
       ]
     ) { run in
       let open = run.replicas.first?.disk?.notebook.open.map(\.number) ?? []
@@ -252,7 +252,8 @@ extension TrueTime {
         .int($0.isUser ? $0.disk.notebook.returned.count : $0.disk.log.count)
       },
       NodeField(
-        "stamps", .list(.text), "on c: the timestamps it received, in order; on a shard: its latest (in ms)"
+        "stamps", .list(.text),
+        "on the app: the timestamps it received, in order; on a shard: its latest (in ms)"
       ) { node in .list(node.lastStamps.map { .text(tenths($0)) }) },
     ]
     var badge: Badge {

@@ -20,7 +20,7 @@ struct VectorKV: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "vector-kv", version: 3, title: "Version vectors",
+    name: "vector-kv", version: 4, title: "Version vectors",
     summary: "A, B and C all accept writes, and version vectors determine which values supersede which.",
     sources: [
       "Parker et al., Detection of Mutual Inconsistency in Distributed Systems, IEEE TSE 1983",
@@ -29,7 +29,7 @@ struct VectorKV: System {
     ],
     leftOut: "version vector pruning",
     shape: .ring, nodes: ["A", "B", "C"],
-    clients: [Client(name: "P", near: "A"), Client(name: "Q", near: "B")],
+    clients: [Client(name: "ann", near: "A"), Client(name: "ben", near: "B")],
     examples: ["read plan", "write plan tea", "write plan cake", "merge plan both"])
   static let latency = Duration.milliseconds(30)
   /// An acknowledged write may be missing only if a write that knew of it has replaced it.

@@ -1,19 +1,19 @@
 import Engine
 
-/// Loyal generals all do the same, and obey a loyal chief, though one general is a traitor.
+/// Loyal generals all do the same, and obey a loyal commander, though one general is a traitor.
 ///
-/// There is a battle every second. The first node is the chief, and sends an order to the others, its
+/// There is a battle every second. The first node is the commander, and sends an order to the others, its
 /// lieutenants. Each of them reports to the other lieutenants what it has heard, and then does what most have
 /// said. Silence counts as retreat. This is the algorithm OM(1), which needs four generals. With three (the
 /// classic mistake), a traitor wins under every rule for a `tie`.
-/// With `signed on`, a word counts only with the chief's signature. A lieutenant who has exactly one such
+/// With `signed on`, a word counts only with the commander's signature. A lieutenant who has exactly one such
 /// order obeys it, and any other one retreats. This is SM(1), for which three generals are enough.
 /// Both algorithms assume that every message arrives in its round, so they survive few faults of the network.
 /// Source: Lamport, Shostak & Pease, The Byzantine Generals Problem, ACM TOPLAS 4(3), 1982.
 /// Left out: the further rounds that more traitors need, and the mathematics of signatures.
 struct ByzantineGenerals: System {
   enum Order: String, CaseIterable, Sendable { case attack, retreat }
-  enum Traitor: String, CaseIterable, Sendable { case nobody, chief, bob, both }
+  enum Traitor: String, CaseIterable, Sendable { case nobody, commander, bob, both }
   enum Tie: String, CaseIterable, Sendable { case retreat, attack, obey }
   /// What a traitor tells one lieutenant.
   enum Tale: String, CaseIterable, Sendable { case attack, retreat, nothing, random }
@@ -26,14 +26,14 @@ struct ByzantineGenerals: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "generals", version: 2, title: "Byzantine generals",
+    name: "generals", version: 3, title: "Byzantine generals",
     summary: "A commander and the lieutenants must all attack or all retreat, but one of them is a traitor.",
     sources: ["Lamport, Shostak & Pease, The Byzantine Generals Problem, ACM TOPLAS 4(3), 1982"],
     leftOut: "the extra rounds needed for more traitors, and the math behind signatures",
-    shape: .ring, nodes: ["chief", "ann", "bob", "cal"])
+    shape: .ring, nodes: ["commander", "ann", "bob", "cal"])
   static let latency = Duration.milliseconds(200)
   static let parameters: [Parameter<Self>] = [
-    .choice("traitor", \.traitor, "who lies: nobody, chief (the commander), bob, or both of them"),
+    .choice("traitor", \.traitor, "who lies: nobody, commander, bob, or both of them"),
     .choice("to_ann", \.toAnn, "what a traitor tells ann"),
     .choice("to_bob", \.toBob, "what a traitor tells bob"),
     .choice("to_cal", \.toCal, "what a traitor tells cal"),
@@ -48,10 +48,10 @@ struct ByzantineGenerals: System {
     }
   ]
   static let invariants = [
-    Invariant<General>("all loyal lieutenants agree") { agree($0.filter { !$0.isChief }) },  // IC1
+    Invariant<General>("all loyal lieutenants agree") { agree($0.filter { !$0.isCommander }) },  // IC1
     Invariant<General>("loyal lieutenants obey a loyal commander") { generals in  // IC2
-      guard let chief = generals.first(where: \.isChief) else { return true }
-      return generals.allSatisfy { agree([chief, $0]) }
+      guard let commander = generals.first(where: \.isCommander) else { return true }
+      return generals.allSatisfy { agree([commander, $0]) }
     },
   ]
   static let progressProperties = [
@@ -79,7 +79,7 @@ struct ByzantineGenerals: System {
   private func isLoyal(_ id: NodeID) -> Bool {
     switch traitor {
     case .nobody: true
-    case .chief: id.index != 0
+    case .commander: id.index != 0
     case .bob: id.index != 2
     case .both: id.index != 0 && id.index != 2
     }
@@ -94,10 +94,10 @@ struct ByzantineGenerals: System {
     }
   }
 
-  /// What somebody says that the chief has ordered.
+  /// What somebody says that the commander has ordered.
   struct Claim: Sendable, CustomStringConvertible {
     let battle: Int64, order: Order
-    /// The order for which the enclosed signature was made. Only the chief's key makes one.
+    /// The order for which the enclosed signature was made. Only the commander's key makes one.
     let signature: Order?
     var isGenuine: Bool { signature == order }
     var description: String { order.rawValue }
@@ -131,14 +131,14 @@ struct ByzantineGenerals: System {
       (self.id, self.nodes, self.settings, rules) = (id, nodes, settings, settings)
       claims = nodes.map { _ in nil }
     }
-    fileprivate var isChief: Bool { id.index == 0 }
+    fileprivate var isCommander: Bool { id.index == 0 }
     private var isLoyal: Bool { (battle == 0 ? settings : rules).isLoyal(id) }
     private var others: [NodeID] { nodes.filter { $0 != id } }
 
     static let fields: [NodeField<General>] = [
       NodeField(
         "votes", .text, "a letter from each other general: A attack, R retreat, X forged, ? nothing"
-      ) { $0.isChief ? .none : .text($0.others.map($0.letter).joined(separator: " ")) },
+      ) { $0.isCommander ? .none : .text($0.others.map($0.letter).joined(separator: " ")) },
       NodeField("decision", .text, "on a loyal general: attack or retreat, once it has decided") { node in
         node.decision.map { .text($0.rawValue) } ?? .none
       },
@@ -170,7 +170,7 @@ struct ByzantineGenerals: System {
         (battle, rules) = (io.monotonic.microseconds / 1_000_000 + 1, settings)
         (decision, caught, trick) = (nil, nil, nil)
         claims = nodes.map { _ in nil }
-        if isChief { tell(rules.order, &io) } else { io.setTimer(.report, after: Self.round) }
+        if isCommander { tell(rules.order, &io) } else { io.setTimer(.report, after: Self.round) }
         io.setTimer(.decide, after: Self.round * 2)
         awaitBattle(after: battle, &io)
       case .report:
@@ -189,23 +189,23 @@ struct ByzantineGenerals: System {
     /// Tells the other lieutenants the truth, or as a traitor what the dials say.
     private mutating func tell(_ truth: Order?, _ io: inout Effects<Self>) {
       // Traitors share their keys.
-      let hasKey = isChief || (!isLoyal && rules.traitor == .both)
+      let hasKey = isCommander || (!isLoyal && rules.traitor == .both)
       var told: [Order?] = []
       for lieutenant in others where lieutenant.index > 0 {
         let word = isLoyal ? truth : rules.tale(for: lieutenant, &io.random)
         told.append(word)
         guard let word else { continue }
         let claim = Claim(battle: battle, order: word, signature: hasKey ? word : claims[0]?.signature)
-        io.send(isChief ? .order(claim) : .report(claim), to: lieutenant)
+        io.send(isCommander ? .order(claim) : .report(claim), to: lieutenant)
       }
-      // A chief may order what it likes. It lies when it does not tell all the same.
-      let isLie = isChief ? Set(told).count > 1 : told.contains { $0 != truth }
+      // A commander may order what it likes. It lies when it does not tell all the same.
+      let isLie = isCommander ? Set(told).count > 1 : told.contains { $0 != truth }
       if isLie { trick = told }
     }
     private mutating func decide(_ io: inout Effects<Self>) {
       if let trick { tricks.insert(trick) }
       guard isLoyal else { return }
-      let order = isChief ? rules.order : rules.isSigned ? checkSignatures() : majority
+      let order = isCommander ? rules.order : rules.isSigned ? checkSignatures() : majority
       (decision, decisions) = (order, decisions + 1)
       if let caught { io.note("knows from the signatures that \(caught) is a traitor") }
       io.note("decides to \(order.rawValue)")

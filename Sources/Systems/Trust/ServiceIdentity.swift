@@ -2,7 +2,7 @@ import Engine
 
 /// A service must know who calls it, for whom and for what, or one broken service gives away all data.
 ///
-/// For a user's home page, the gateway asks recs, and recs asks profile which films the user has seen. For
+/// For a user's home page, the gateway asks recs, and recs asks profile which movies the user has seen. For
 /// the account page, the gateway asks profile, and profile asks billing for the user's card. An intruder in
 /// recs can send any question, and adds the latest token of that user which has passed through recs.
 /// Each level of `check` adds one test. With `nothing`, a service answers everybody. With `caller`, it
@@ -19,7 +19,7 @@ struct ServiceIdentity: System {
 
   init() {}
   static let description = SystemDescription(
-    name: "service-identity", version: 2, title: "Service identity and authorization",
+    name: "service-identity", version: 3, title: "Service identity and authorization",
     summary: "billing stores card numbers. An intruder in recs tries to get them from the other services.",
     sources: [
       "Hardy, The Confused Deputy, ACM Operating Systems Review 22(4), 1988",
@@ -29,7 +29,7 @@ struct ServiceIdentity: System {
     leftOut: "login, audiences, revocation, and cryptography (names and tokens can't be forged here)",
     shape: .row, nodes: Role.allCases.map(\.rawValue),
     examples: [
-      "home ana", "account ana", "ask profile card ana", "ask billing card ana", "ask profile films ana",
+      "home ana", "account ana", "ask profile card ana", "ask billing card ana", "ask profile movies ana",
     ])
   static let latency = Duration.milliseconds(100)
   static let parameters: [Parameter<Self>] = [
@@ -68,7 +68,7 @@ extension ServiceIdentity {
     }
   }
   enum User: String, Sendable { case ana, ben }
-  enum Topic: String, Sendable { case films, card }
+  enum Topic: String, Sendable { case movies, card }
   /// What was wrong with a question.
   enum Denial: String, Sendable { case caller, token, time, scope, topic }
 
@@ -105,13 +105,13 @@ extension ServiceIdentity {
       [
         Usage("home", ["USER"], "at the gateway: ana or ben opens the recommendations page"),
         Usage("account", ["USER"], "at the gateway: ana or ben opens the page that shows their card"),
-        Usage("ask", ["SERVICE", "TOPIC", "USER"], "at recs: the intruder asks for a user's card or films"),
+        Usage("ask", ["SERVICE", "TOPIC", "USER"], "at recs: the intruder asks for a user's card or movies"),
       ]
     }
     init?(words: [Word]) {
       guard let last = words.last, let user = User(rawValue: last.text) else { return nil }
       switch (words[0].text, words.count) {
-      case ("home", 2): self = .page(.films, user)
+      case ("home", 2): self = .page(.movies, user)
       case ("account", 2): self = .page(.card, user)
       case ("ask", 4):
         guard let role = Role(rawValue: words[1].text), role != .recs else { return nil }
@@ -149,7 +149,7 @@ extension ServiceIdentity {
     /// The latest token of each user, in the order in which it saw them.
     private var tokens: [Token] = []
     fileprivate private(set) var cards: [User] = []
-    private var films: [User] = []
+    private var movies: [User] = []
     private var denial: Denial?
     private var page = Value.none
 
@@ -161,8 +161,8 @@ extension ServiceIdentity {
       NodeField("cards", .list(.text), "on recs: the users whose card numbers the intruder has") {
         list($0.cards)
       },
-      NodeField("films", .list(.text), "on recs: the users whose films the intruder has obtained") {
-        list($0.films)
+      NodeField("movies", .list(.text), "on recs: the users whose movies the intruder has obtained") {
+        list($0.movies)
       },
       NodeField("denial", .text, "why it denied the latest request: caller, token, time, scope or topic") {
         text($0.denial?.rawValue)
@@ -193,7 +193,7 @@ extension ServiceIdentity {
         keep(token)
         page = .text("loading")
         let question = Question(topic: topic, user: user, token: token, call: call)
-        ask(topic == .films ? .recs : .profile, question, &io)
+        ask(topic == .movies ? .recs : .profile, question, &io)
       case (.recs, .ask(let service, let topic, let user)):
         let token = tokens.last { $0.subject == user } ?? tokens.last
         ask(service, Question(topic: topic, user: user, token: token, call: call), &io)
@@ -224,9 +224,9 @@ extension ServiceIdentity {
       denial = settings.denial(of: question, from: caller, to: role, at: io.clock)
       if denial == nil {
         switch (role, question.topic) {
-        case (.recs, .films): ask(.profile, question, &io)
+        case (.recs, .movies): ask(.profile, question, &io)
         case (.profile, .card): ask(.billing, question, &io)
-        case (.profile, .films): answer(question, with: question.user == .ana ? "Alien" : "Up", &io)
+        case (.profile, .movies): answer(question, with: question.user == .ana ? "Alien" : "Up", &io)
         case (.billing, .card): answer(question, with: question.user == .ana ? "4111-07" : "5500-42", &io)
         default: denial = .topic
         }
@@ -242,7 +242,7 @@ extension ServiceIdentity {
       guard question.topic == .card || question.waiting.isEmpty else { return }
       io.note("gives \(question) to the intruder")
       if question.topic == .card, !cards.contains(question.user) { cards.append(question.user) }
-      if question.topic == .films, !films.contains(question.user) { films.append(question.user) }
+      if question.topic == .movies, !movies.contains(question.user) { movies.append(question.user) }
     }
     private mutating func ask(_ service: Role, _ question: Question, _ io: inout Effects<Self>) {
       guard let node = nodes.first(where: { Role($0) == service }) else { return deny(question, .topic, &io) }

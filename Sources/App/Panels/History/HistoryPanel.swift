@@ -8,7 +8,7 @@ extension PanelID { package static let history = PanelID("history") }
 /// What clients asked for and were told, with a cursor, and whether the answers can be right.
 struct HistoryPanel: Panel {
   static let id = PanelID.history
-  static let otherNames = ["notebook", "acked-writes"]
+  static let otherNames = ["acked-writes"]
   static let keys = [
     TableRow(
       .enter(id), "enter", "jump to the end of the selected operation", "go there", "", in: id),
@@ -62,7 +62,7 @@ struct HistoryPanel: Panel {
     return pane
   }
 
-  // A client knows its own notebook; a node knows nobody's. So in fog no checker says anything.
+  // A client knows its own history; a node knows nobody's. So in fog no checker says anything.
 
   /// What became of what clients were told.
   func verdict(in play: Play) -> String {

@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Lessons
 import Sessions
@@ -160,7 +161,7 @@ extension LessonView {
     case .run(let scripted):
       let end = run.runEnd ?? session.end
       self.run = Run(name: scripted.name, progress: 1, end: seconds(end - .zero), pause: run.pause?.sentence)
-    case .act: commands = (run.page.allowed?.commands ?? []).map { $0.replacing("_", with: " ") }
+    case .act: commands = (run.page.allowed?.commands ?? []).map(Verbs.typed)
     case .goal: parts = run.marks(in: session).map { Part($0.label, $0.holds) }
     case .contrast(let contrast):
       replay = Replay(
