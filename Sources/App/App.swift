@@ -29,10 +29,13 @@ package struct App {
   var progress: Progress
   /// What has happened and is not in the file yet, and the answers and hints of the lesson that were taken
   /// note of.
-  var unwritten: [Progress.Change] = [], noted: [LessonRun.Answer] = [], notedHints = 0
+  var unwritten: [Progress.Change] = []
+  var noted: [LessonRun.Answer] = []
+  var notedHints = 0
   var file: RecordingFile?
   /// Why a run of this visit, or the progress, could not be written.
-  var lostRun: String?, lostProgress: String?
+  var lostRun: String?
+  var lostProgress: String?
   var keyboard = Keyboard()
   /// The file of the lesson that is being written.
   private var authored: AuthoredFile?
@@ -65,7 +68,8 @@ package struct App {
   ) {
     self.files = files
     self.shelf = shelf
-    (shown, self.settings) = (theme, settings)
+    shown = theme
+    self.settings = settings
     keeps = files.prepare()
     let kept = files.progressFile.read(renaming: shelf.renamedIDs)
     progress = kept.progress
@@ -169,7 +173,8 @@ package struct App {
 
   /// Opens a system for free play, with everything as its description says.
   package mutating func open(system name: String, seed: UInt64 = 1) throws {
-    let system = try shelf.systems.entry(named: name), description = system.schema.description
+    let system = try shelf.systems.entry(named: name)
+    let description = system.schema.description
     open(
       Scenario(
         system: system, version: description.version, seed: seed,
@@ -239,8 +244,10 @@ package struct App {
     }
     // An author stays with the lesson that is being written.
     if play.authoring == nil { play.following = play.lesson.flatMap { sequel(of: $0.lesson.header.id) } }
-    (noted, notedHints) = (play.lesson?.answers ?? [], play.lesson?.hintsAsked ?? 0)
-    (plays, review) = ([play], nil)
+    noted = play.lesson?.answers ?? []
+    notedHints = play.lesson?.hintsAsked ?? 0
+    plays = [play]
+    review = nil
   }
 
   /// Ends the recording of the present run.
@@ -392,7 +399,8 @@ package struct App {
     case .resetProgress:
       // A lesson that is still open would write its place down again.
       close()
-      (plays, review) = ([], nil)
+      plays = []
+      review = nil
       backToMenu(forgetProgress())
     case .review, .finalReview:
       if let sentence = openReview(isFinal: request == .finalReview) { say(sentence) }
@@ -431,7 +439,8 @@ package struct App {
   /// Puts the questions that are due on the screen.
   mutating func begin(_ review: Review) {
     close()
-    (plays, self.review) = ([], review)
+    plays = []
+    self.review = review
     see(size)
   }
 
@@ -454,7 +463,8 @@ package struct App {
     if isTrackOnly { menu.showTrack(true) }
     if let index = menu.rows.firstIndex(where: { $0.item == item }) { menu.select(index) }
     if let status { menu.status = status }
-    (plays, review) = ([], nil)
+    plays = []
+    review = nil
   }
 
   // MARK: Keeping

@@ -102,7 +102,8 @@ extension App {
     }
     let hints = max(0, lesson.hintsAsked - notedHints)
     changes += Array(repeating: .hint(id), count: hints)
-    (noted, notedHints) = (lesson.answers, lesson.hintsAsked)
+    noted = lesson.answers
+    notedHints = lesson.hintsAsked
     keep(changes)
   }
 
@@ -110,7 +111,8 @@ extension App {
   /// the chapter.
   private mutating func passed(by lesson: LessonRun) -> [Progress.Change] {
     guard lesson.isTestOut, lesson.hasReachedStretch else { return [] }
-    let id = lesson.lesson.header.id, chapter = shelf.chapter(of: id)
+    let id = lesson.lesson.header.id
+    let chapter = shelf.chapter(of: id)
     guard chapter.last?.id == id else { return [] }
     let open = chapter.filter { progress.state(of: $0.id) != .done }
     let count = open.count == 1 ? "1 more lesson counts" : "\(open.count) more lessons count"
@@ -144,7 +146,9 @@ extension App {
 
   /// Forgets everything; a copy of the file is kept. Gives the sentence that says so.
   mutating func forgetProgress() -> String {
-    (progress, unwritten, noted) = (Progress(), [], [])
+    progress = Progress()
+    unwritten = []
+    noted = []
     guard keeps else { return "Progress has been reset." }
     let (outcome, aside) = files.progressFile.reset()
     if let problem = outcome.problem { return problem }

@@ -6,7 +6,9 @@ import Lessons
 struct AuthoredFile: Sendable {
   /// What tells one saved version from another.
   private struct Stamp: Equatable {
-    let modified: Date?, size: Int?, number: Int?
+    let modified: Date?
+    let size: Int?
+    let number: Int?
   }
   let path: String
   private var stamp: Stamp?

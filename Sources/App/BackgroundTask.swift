@@ -55,7 +55,8 @@ private final class DetachedThread: Sendable {
   init(_ body: @escaping @Sendable () -> Void) { self.body = body }
 
   func start() {
-    var attributes = pthread_attr_t(), thread = pthread_t()
+    var attributes = pthread_attr_t()
+    var thread = pthread_t()
     pthread_attr_init(&attributes)
     defer { pthread_attr_destroy(&attributes) }
     pthread_attr_setstacksize(&attributes, 16 << 20)

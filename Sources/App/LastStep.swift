@@ -12,7 +12,8 @@ struct LastStep {
   /// Nil where nothing has happened yet.
   init?(in world: any World) {
     guard world.traceCount > 0 else { return nil }
-    let last = world.traceCount - 1, time = world.traceEvent(last).time
+    let last = world.traceCount - 1
+    let time = world.traceEvent(last).time
     var first = last
     while first > 0, last - first < Self.most, Self.follows(first, in: world) {
       let isPart = Self.follows(first - 1, in: world) || Self.begins(world.traceKind(first - 1))
@@ -81,13 +82,15 @@ struct LastStep {
     if sends.count == 1, head.kind == .receive, first.other == head.other {
       return "\(roster.name(node)) replies \(first.words)."
     }
-    var kinds: [String] = [], names: [String] = []
+    var kinds: [String] = []
+    var names: [String] = []
     for send in sends {
       let kind = (sends.count == 1 ? send.message?.numbered : send.message?.kind) ?? send.words
       if !kinds.contains(kind) { kinds.append(kind) }
       if let name = send.other.map(roster.name), !names.contains(name) { names.append(name) }
     }
-    let most = 4, rest = names.count - most
+    let most = 4
+    let rest = names.count - most
     let whom = names.prefix(most).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
     return "\(roster.name(node)) sends \(kinds.joined(separator: ", ")) to \(whom)."
   }

@@ -70,13 +70,15 @@ package struct Layout: Equatable, Sendable {
     }
     if picture != .diagram, let rect = panels[.diagram] {
       // Where it has a place of its own the cluster goes there: no room stays empty, nothing else moves.
-      (panels[.diagram], panels[picture]) = (panels[picture], rect)
+      panels[.diagram] = panels[picture]
+      panels[picture] = rect
     } else if open.contains(.spaceTime), let rect = panels[.diagram] {
       if Self.holdsBoth(size, hasLesson: open.contains(.lesson)) {
         (panels[.diagram], panels[.spaceTime]) =
           rect.height >= 32 ? rect.split(bottom: rect.height / 2) : rect.split(right: rect.width / 2)
       } else {
-        (panels[.diagram], panels[.spaceTime]) = (nil, rect)
+        panels[.diagram] = nil
+        panels[.spaceTime] = rect
       }
     }
     show(focus)
@@ -107,7 +109,8 @@ package struct Layout: Equatable, Sendable {
     guard let rect = panels[.diagram] else { return }
     let (diagram, conditions) =
       rect.height >= 18 ? rect.split(bottom: rect.height / 2) : rect.split(right: max(30, rect.width * 2 / 5))
-    (panels[.diagram], panels[.conditions]) = (diagram, conditions)
+    panels[.diagram] = diagram
+    panels[.conditions] = conditions
   }
   /// Below a diagram that is high, beside one that is low if its cards stay readable; else Tab leads to it.
   private mutating func makeRoom(for panel: PanelID, _ wish: PanelWish, _ cards: (Rect) -> CardSize) {
@@ -115,7 +118,8 @@ package struct Layout: Equatable, Sendable {
     if rect.height >= 16 {
       (panels[.diagram], panels[panel]) = rect.split(bottom: min(max(5, wish.size.height), rect.height / 2))
     } else if rect.width >= 60 {
-      let least = 22, most = min(max(least, wish.size.width), rect.width * 2 / 5)
+      let least = 22
+      let most = min(max(least, wish.size.width), rect.width * 2 / 5)
       // Narrow cards rather than columns of the table left out.
       let choices: [(columns: Int, cards: CardSize)] = [
         (most, .compact), (min(most, max(least, wish.leastWidth)), .narrow), (least, .narrow),
@@ -123,7 +127,8 @@ package struct Layout: Equatable, Sendable {
       for choice in choices {
         let (diagram, beside) = rect.split(right: choice.columns)
         if cards(diagram) <= choice.cards || cards(rect) >= .chip {
-          (panels[.diagram], panels[panel]) = (diagram, beside)
+          panels[.diagram] = diagram
+          panels[panel] = beside
           return
         }
       }
@@ -171,7 +176,8 @@ package struct Layout: Equatable, Sendable {
     let usual = min(44, 37 + max(0, size.width - 100) / 4)
     let column = Self.columns(usual, most: size.width * 3 / 4, rows: upper.height, asked)
     let (left, right) = upper.split(right: column)
-    (panels[.diagram], panels[open.contains(.lesson) ? .lesson : .inspector]) = (left, right)
+    panels[.diagram] = left
+    panels[open.contains(.lesson) ? .lesson : .inspector] = right
   }
   /// 100x30, the picture of the mock-ups.
   private mutating func arrangeUsual(
@@ -182,11 +188,13 @@ package struct Layout: Equatable, Sendable {
     panels[.timeline] = tape
     let (top, bottom) = upper.split(bottom: 4 + max(0, upper.height - 23) / 4)
     let usual = 37 + max(0, size.width - 100) / 4
-    var (left, right) = top.split(right: usual), events = bottom
+    var (left, right) = top.split(right: usual)
+    var events = bottom
     if open.contains(.lesson), let asked, asked(usual) > top.height {
       // A question is seen whole: first the events make room, then the diagram.
       let columns = Self.columns(usual, most: size.width * 3 / 5, rows: upper.height, asked)
-      (left, right) = (top.split(right: columns).0, upper.split(right: columns).1)
+      left = top.split(right: columns).0
+      right = upper.split(right: columns).1
       events = bottom.split(right: columns).0
     }
     panels[.events] = events
@@ -201,7 +209,8 @@ package struct Layout: Equatable, Sendable {
         (panels[.diagram], panels[first]) = left.split(bottom: rows)
         // A second one that the lesson names takes the place of the events, which have a key of their own.
         if let second = named.first(where: { $0 != first && wanted.contains($0) }) {
-          (panels[.events], panels[second]) = (nil, events)
+          panels[.events] = nil
+          panels[second] = events
         }
       }
     } else {

@@ -18,7 +18,8 @@ extension App {
     longestWait: Duration = .milliseconds(50)
   ) -> Int32? {
     let clock = ContinuousClock()
-    var last = clock.now, lookedAt = last
+    var last = clock.now
+    var lookedAt = last
     var isDirty = true
     var idle = Duration.zero
     self.longestWait = longestWait

@@ -42,7 +42,8 @@ package struct Menu: Sendable {
   var card: OpenCard?
 
   package init(sections: [Section], status: String) {
-    (self.sections, self.status) = (sections, status)
+    self.sections = sections
+    self.status = status
   }
 
   /// What the start view says above the list to somebody new.

@@ -5,7 +5,8 @@ import TUI
 /// Reference cards in the menu: a lesson that is done can be looked up.
 extension Menu {
   struct OpenCard: Sendable {
-    let id: String, card: ReferenceCard
+    let id: String
+    let card: ReferenceCard
     var offset = 0
     /// The furthest that it can be scrolled on the screen as it is.
     var lastOffset = Int.max

@@ -50,13 +50,21 @@ extension Menu {
         item: .broken(entry.problem ?? "This lesson failed to load."),
         view: MenuView.Row(entry.path, mark: .broken, details: [entry.problem ?? ""]))
     }
-    let mark: MenuView.Mark, state: String
+    let mark: MenuView.Mark
+    let state: String
     switch progress.state(of: header.id) {
-    case .untouched: (mark, state) = (.open, "")
-    case .at: (mark, state) = (.begun, "In progress. Enter picks up where you left off.")
+    case .untouched:
+      mark = .open
+      state = ""
+    case .at:
+      mark = .begun
+      state = "In progress. Enter picks up where you left off."
     case .done where progress.isTestedOnly(header.id):
-      (mark, state) = (.done, "Tested out. Press Enter to take it anyway, or r for its reference card.")
-    case .done: (mark, state) = (.done, "Done. Press Enter to take it again, or r for its reference card.")
+      mark = .done
+      state = "Tested out. Press Enter to take it anyway, or r for its reference card."
+    case .done:
+      mark = .done
+      state = "Done. Press Enter to take it again, or r for its reference card."
     }
     var details = [header.summary, state].filter { !$0.isEmpty }
     if !header.concepts.isEmpty { details.append("Topics: \(header.concepts.joined(separator: ", ")).") }

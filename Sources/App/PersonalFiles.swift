@@ -184,16 +184,19 @@ struct LocalTime {
   let dayNumber: Int
 
   init(_ date: Date) {
-    var seconds = time_t(date.timeIntervalSince1970), parts = tm()
+    var seconds = time_t(date.timeIntervalSince1970)
+    var parts = tm()
     localtime_r(&seconds, &parts)
     self.parts = parts
     dayNumber = max(0, (seconds + parts.tm_gmtoff) / 86_400)
   }
   /// The beginning of a day.
   init(dayNumber: Int) {
-    var seconds = time_t(dayNumber * 86_400), parts = tm()
+    var seconds = time_t(dayNumber * 86_400)
+    var parts = tm()
     gmtime_r(&seconds, &parts)
-    (self.parts, self.dayNumber) = (parts, dayNumber)
+    self.parts = parts
+    self.dayNumber = dayNumber
   }
   /// `2026-11-23`.
   var day: String {
@@ -217,7 +220,8 @@ package struct RecordingFile: Sendable {
   package let path: String
   private let descriptor: Int32
   /// In bytes: now, and when this program began to write.
-  private var size = 0, firstSize = 0
+  private var size = 0
+  private var firstSize = 0
   /// Whether a new file should follow, before this one is too long to be read. One that was long from its
   /// beginning has to grow first, or each command would begin a file.
   var isFull: Bool { size > max(RecordingText.mostBytes / 2, firstSize + RecordingText.mostBytes / 8) }

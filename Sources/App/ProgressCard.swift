@@ -2,9 +2,11 @@ import Lessons
 
 /// What a learner has done, when, and with how many hints, as text that fits a message.
 package struct ProgressCard {
-  private let progress: Progress, shelf: LessonShelf
+  private let progress: Progress
+  private let shelf: LessonShelf
   package init(_ progress: Progress, of shelf: LessonShelf) {
-    (self.progress, self.shelf) = (progress, shelf)
+    self.progress = progress
+    self.shelf = shelf
   }
 
   package var lines: [String] {
@@ -29,7 +31,8 @@ package struct ProgressCard {
 
   /// `5 of 7 done, 3 hints, 2026-11-23 to 2026-11-30`. The days are those of the first and the last answer.
   private func facts(of ids: [String]) -> String {
-    let done = ids.count { progress.state(of: $0) == .done }, tested = ids.count(where: progress.isTestedOnly)
+    let done = ids.count { progress.state(of: $0) == .done }
+    let tested = ids.count(where: progress.isTestedOnly)
     let hints = progress.hints.filter { ids.contains($0.lesson) }.reduce(0) { $0 + $1.count }
     var facts = "\(done) of \(ids.count) done" + (tested > 0 ? " (\(tested) by test)" : "")
     facts += hints == 1 ? ", 1 hint" : ", \(hints) hints"

@@ -6,14 +6,17 @@ import TUI
 package struct Review: Sendable {
   /// A question and where it comes from.
   package struct Asked: Equatable, Sendable {
-    package var lesson: String, title: String
+    package var lesson: String
+    package var title: String
     package var variant: ReviewVariant
   }
   package let asked: [Asked]
   package private(set) var index = 0
-  package private(set) var picked: Int?, sure: Int?
+  package private(set) var picked: Int?
+  package private(set) var sure: Int?
   package private(set) var isScored = false
-  private var rightCount = 0, answerCount = 0
+  private var rightCount = 0
+  private var answerCount = 0
   package var status = Review.opening
   /// How many rows of the page are scrolled past.
   package private(set) var offset = 0
@@ -23,7 +26,10 @@ package struct Review: Sendable {
   /// Whether it ends the course.
   private let isFinal: Bool
   static let finalTitle = "Final review"
-  package init(_ asked: [Asked], isFinal: Bool = false) { (self.asked, self.isFinal) = (asked, isFinal) }
+  package init(_ asked: [Asked], isFinal: Bool = false) {
+    self.asked = asked
+    self.isFinal = isFinal
+  }
 
   package var isOver: Bool { index >= asked.count }
   var question: Question? { isOver ? nil : asked[index].variant.question }
@@ -39,7 +45,8 @@ package struct Review: Sendable {
     case .character("q"), .character("L"): return [.lessons]
     case .escape:
       guard picked != nil, !isScored else { return [.lessons] }
-      (picked, sure) = (nil, nil)
+      picked = nil
+      sure = nil
       status = Review.opening
     case .enter, .character(" "): return proceed()
     case .up, .character("k"): move(-1)
@@ -108,7 +115,10 @@ package struct Review: Sendable {
         return []
       }
       index += 1
-      (picked, sure, isScored, offset) = (nil, nil, false, 0)
+      picked = nil
+      sure = nil
+      isScored = false
+      offset = 0
       status = isOver ? "Press Enter to return to the course." : Review.opening
       return []
     }
@@ -146,7 +156,8 @@ package struct Review: Sendable {
       question.prompt,
       question.options.map { LessonView.Quiz.Option($0.text, reason: $0.reason, isRight: $0.isRight) },
       isPrediction: false)
-    (quiz.picked, quiz.sure) = (picked, sure)
+    quiz.picked = picked
+    quiz.sure = sure
     if isScored { quiz.state = .scored }
     view.quiz = quiz
     view.isDone = isScored
@@ -189,7 +200,10 @@ extension Review.Asked {
 package struct ReviewPane: Pane {
   package var review: Review
   package var theme: Theme
-  package init(_ review: Review, theme: Theme) { (self.review, self.theme) = (review, theme) }
+  package init(_ review: Review, theme: Theme) {
+    self.review = review
+    self.theme = theme
+  }
 
   /// Where the question is.
   static func page(in size: Size) -> Rect { places(in: Rect(size)).page }

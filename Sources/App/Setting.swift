@@ -129,7 +129,8 @@ package struct Settings: Equatable, Sendable {
 
   /// Reads a configuration; lines that are wrong are left out and said, each with its place.
   package static func parse(_ text: String) -> (settings: Settings, problems: [Diagnostic]) {
-    var settings = Settings(), problems: [Diagnostic] = []
+    var settings = Settings()
+    var problems: [Diagnostic] = []
     for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
       do throws(Diagnostic) {
         var reader = try TokenReader(String(line))

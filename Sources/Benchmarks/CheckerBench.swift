@@ -15,7 +15,8 @@ struct CheckerBench {
       throw ExitStatus.usage.error("bench checker: expected the files of histories")
     }
     let histories = try files.map(read)
-    var ours: [Int] = [], theirs: [Int] = []
+    var ours: [Int] = []
+    var theirs: [Int] = []
     _ = try measure(histories)
     for _ in 0..<runs {
       ours.append(try measure(histories).microseconds)

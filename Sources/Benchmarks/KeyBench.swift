@@ -11,7 +11,8 @@ struct KeyBench {
   private struct Measured {
     let name: String
     /// How long the key takes, which goes on beside the screen, and the frame after it.
-    let work: Duration, frame: Duration
+    let work: Duration
+    let frame: Duration
   }
   private static let size = Size(120, 36)
   /// These leave or stop the program.

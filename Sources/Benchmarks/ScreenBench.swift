@@ -73,7 +73,8 @@ struct ScreenBench {
 
   /// The time from the start of the program to its first frame.
   private func firstFrame(_ folder: String) throws -> Duration {
-    let clock = ContinuousClock(), start = clock.now
+    let clock = ContinuousClock()
+    let start = clock.now
     var screen = try BenchTerminal(
       program, ["learn", "what-is-a-distributed-system"], size: Self.size, state: folder)
     // The frame comes in one piece. The queries that the program sends before it are shorter than this.
@@ -102,7 +103,8 @@ struct ScreenBenchProgram {
     for _ in 0..<60 { try show(&app, on: &terminal) }
     terminal.begin()
     for _ in 0..<Self.frames { try show(&app, on: &terminal) }
-    let (steady, traffic) = (terminal.processorTime, terminal.traffic)
+    let steady = terminal.processorTime
+    let traffic = terminal.traffic
     terminal.begin()
     _ = app.run(on: &terminal)
     terminal.terminal.close()
@@ -210,7 +212,8 @@ private struct BenchTerminal {
 
   /// The time from a key to the first bytes that it changes.
   mutating func latency(of key: String) -> Duration {
-    let clock = ContinuousClock(), start = clock.now
+    let clock = ContinuousClock()
+    let start = clock.now
     type(key)
     take(within: 1_000)
     let time = clock.now - start
@@ -219,7 +222,8 @@ private struct BenchTerminal {
   }
 
   mutating func read(for span: Duration) {
-    let clock = ContinuousClock(), end = clock.now + span
+    let clock = ContinuousClock()
+    let end = clock.now + span
     while clock.now < end { take(within: Int32(max(1, seconds(end - clock.now) * 1_000))) }
   }
   mutating func read(atLeast count: Int) {

@@ -11,7 +11,8 @@ package struct History: Equatable, Sendable {
   package var processes: [String]
 
   package init(_ calls: [Call] = [], processes: [String] = []) {
-    (self.calls, self.processes) = (calls, processes)
+    self.calls = calls
+    self.processes = processes
   }
 }
 
@@ -40,9 +41,11 @@ package struct Call: Equatable, Sendable {
   /// The positions of the invocation and the completion in the order of all these events. Two operations
   /// overlap when one completes at the position where the other begins. `returned` is nil for an operation
   /// that never completed; it may take effect at any later time.
-  package var invoked: Int, returned: Int?
+  package var invoked: Int
+  package var returned: Int?
   /// The times of the invocation and the completion in nanoseconds since the start, if the history has them.
-  package var invokedTime: Int64?, returnedTime: Int64?
+  package var invokedTime: Int64?
+  package var returnedTime: Int64?
   /// The line of the invocation in its file.
   package var line: Int?
   /// Whether the file says that the operation succeeded but not what it read or wrote. Its outcome is then
@@ -53,9 +56,15 @@ package struct Call: Equatable, Sendable {
     process: Int, _ function: String, key: Value? = nil, input: Value = .none, output: Value = .none,
     outcome: Outcome = .ok, invoked: Int, returned: Int?, line: Int? = nil
   ) {
-    (self.process, self.function, self.key) = (process, function, key)
-    (self.input, self.output, self.outcome) = (input, output, outcome)
-    (self.invoked, self.returned, self.line) = (invoked, returned, line)
+    self.process = process
+    self.function = function
+    self.key = key
+    self.input = input
+    self.output = output
+    self.outcome = outcome
+    self.invoked = invoked
+    self.returned = returned
+    self.line = line
   }
 }
 

@@ -25,11 +25,17 @@ package struct Report: Equatable, Sendable {
   package struct Count: Equatable, Sendable {
     package let name: String
     package let value: Int
-    package init(_ name: String, _ value: Int) { (self.name, self.value) = (name, value) }
+    package init(_ name: String, _ value: Int) {
+      self.name = name
+      self.value = value
+    }
   }
 
   package init(_ verdict: Verdict, _ findings: [Finding] = [], obstacle: String? = nil, steps: Int = 0) {
-    (self.verdict, self.findings, self.obstacle, self.steps) = (verdict, findings, obstacle, steps)
+    self.verdict = verdict
+    self.findings = findings
+    self.obstacle = obstacle
+    self.steps = steps
   }
 }
 
@@ -54,8 +60,12 @@ package struct Finding: Equatable, Sendable {
     linearization: StuckLinearization? = nil,
     cycle: [Dependency] = []
   ) {
-    (self.name, self.key, self.calls, self.sentence) = (name, key, calls, sentence)
-    (self.linearization, self.cycle) = (linearization, cycle)
+    self.name = name
+    self.key = key
+    self.calls = calls
+    self.sentence = sentence
+    self.linearization = linearization
+    self.cycle = cycle
   }
 }
 
@@ -69,9 +79,15 @@ package struct StuckLinearization: Equatable, Sendable {
   package struct Step: Hashable, Sendable {
     package var call: Int
     package var state: String
-    package init(call: Int, state: String) { (self.call, self.state) = (call, state) }
+    package init(call: Int, state: String) {
+      self.call = call
+      self.state = state
+    }
   }
-  package init(order: [Step], stuck: Int) { (self.order, self.stuck) = (order, stuck) }
+  package init(order: [Step], stuck: Int) {
+    self.order = order
+    self.stuck = stuck
+  }
 }
 
 /// A dependency between two operations: `from` comes before `to` in every valid order.
@@ -87,12 +103,16 @@ package struct Dependency: Equatable, Sendable {
     /// value of `to`.
     case session
   }
-  package var from: Int, to: Int
+  package var from: Int
+  package var to: Int
   package var kind: Kind
   /// The reason as a clause: `T2 read the list before T1's append`.
   package var reason: String
   package init(from: Int, to: Int, _ kind: Kind, _ reason: String) {
-    (self.from, self.to, self.kind, self.reason) = (from, to, kind, reason)
+    self.from = from
+    self.to = to
+    self.kind = kind
+    self.reason = reason
   }
 }
 
@@ -110,7 +130,9 @@ package struct Bounds: Sendable {
   package init(
     steps: Int = .max, memory: Int = 1 << 30, isTimeOver: @escaping @Sendable () -> Bool = { false }
   ) {
-    (self.steps, self.memory, self.isTimeOver) = (steps, memory, isTimeOver)
+    self.steps = steps
+    self.memory = memory
+    self.isTimeOver = isTimeOver
   }
 }
 

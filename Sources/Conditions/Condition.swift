@@ -2,8 +2,12 @@ import Engine
 
 /// A position in a text file. Line and column start at 1, and a column is one character.
 package struct SourceLocation: Hashable, Comparable, Sendable {
-  package var line: Int, column: Int
-  package init(_ line: Int, _ column: Int) { (self.line, self.column) = (line, column) }
+  package var line: Int
+  package var column: Int
+  package init(_ line: Int, _ column: Int) {
+    self.line = line
+    self.column = column
+  }
   package static func < (a: SourceLocation, b: SourceLocation) -> Bool {
     (a.line, a.column) < (b.line, b.column)
   }
@@ -36,7 +40,8 @@ package struct Expression: Sendable {
   package let form: Form
   package let place: SourceLocation
   /// The number of nodes, and of levels, in this tree.
-  package let size: Int, depth: Int
+  package let size: Int
+  package let depth: Int
 
   package init(_ form: Form, at place: SourceLocation) {
     self.form = form
@@ -80,7 +85,10 @@ package struct Over: Hashable, Sendable {
   package init(
     _ names: [String] = [], in table: String, where filter: Expression? = nil, at place: SourceLocation
   ) {
-    (self.names, self.table, self.filter, self.place) = (names, table, filter, place)
+    self.names = names
+    self.table = table
+    self.filter = filter
+    self.place = place
   }
   package static func == (a: Over, b: Over) -> Bool {
     a.names == b.names && a.table == b.table && a.filter == b.filter

@@ -11,11 +11,13 @@ extension ConditionChecker {
     switch name {
     case "link": throw error(place, "\"link\" must be followed by a field: link(n1, n2).rtt")
     case "reachable":
-      let (a, b) = (try node(arguments[0], of: name), try node(arguments[1], of: name))
+      let a = try node(arguments[0], of: name)
+      let b = try node(arguments[1], of: name)
       let isCut = try linkField(a, b, "cut", at: place)
       return Typed(.all([try isUp(a, at: place), try isUp(b, at: place), .not(isCut.term)]), .bool)
     default:
-      let (a, b) = (try stamp(arguments[0], of: name), try stamp(arguments[1], of: name))
+      let a = try stamp(arguments[0], of: name)
+      let b = try stamp(arguments[1], of: name)
       return Typed(name == "concurrent" ? .concurrent(a, b) : .happenedBefore(a, b), .bool)
     }
   }

@@ -15,7 +15,8 @@ package enum ConditionCheck {
     -> CheckedCondition
   {
     var checker = ConditionChecker(scope)
-    (checker.isInRun, checker.isColumn) = (true, true)
+    checker.isInRun = true
+    checker.isColumn = true
     return try checker.whole(expression, as: nil)
   }
 }
@@ -24,7 +25,10 @@ package enum ConditionCheck {
 package struct Typed {
   var term: Term
   var type: ValueType
-  init(_ term: Term, _ type: ValueType) { (self.term, self.type) = (term, type) }
+  init(_ term: Term, _ type: ValueType) {
+    self.term = term
+    self.type = type
+  }
 }
 
 package struct ConditionChecker {
@@ -44,10 +48,12 @@ package struct ConditionChecker {
   var tracing: String?
   var frames: [Frame] = []
   var traced: [Traced] = []
-  var tables: [String] = [], columns: [Columns] = []
+  var tables: [String] = []
+  var columns: [Columns] = []
   var runs: [String] = []
   var asksRuns = false
-  var readsEvidence = false, comparesEvents = false
+  var readsEvidence = false
+  var comparesEvents = false
 
   package init(_ scope: ConditionScope) { self.scope = scope }
 
@@ -214,7 +220,8 @@ package struct ConditionChecker {
   private mutating func membership(
     item: Expression, list: Expression, _ symbol: Operator, at place: SourceLocation
   ) throws(Diagnostic) -> Typed {
-    let a: Typed, b: Typed
+    let a: Typed
+    let b: Typed
     if case .list = list.form {
       a = try check(item)
       b = try check(list, expecting: .list(a.type))
@@ -243,7 +250,8 @@ package struct ConditionChecker {
   private mutating func arithmetic(
     _ symbol: Operator, _ left: Expression, _ right: Expression, at place: SourceLocation
   ) throws(Diagnostic) -> Typed {
-    let a = try check(left), b = try check(right)
+    let a = try check(left)
+    let b = try check(right)
     guard let type = ValueType.result(of: symbol, a.type, b.type) else {
       let types = "\(a.type.described) and \(b.type.described)"
       throw error(place, "\"\(symbol.rawValue)\" cannot combine \(types)")

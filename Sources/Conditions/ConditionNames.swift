@@ -55,7 +55,8 @@ extension ConditionChecker {
       let frame = frames.first(where: { $0.level == level })
     {
       guard frame.isPair else { return Typed(field(index, of: frame), first.meaning.type) }
-      let (a, b) = (frame.names[0], frame.names[1])
+      let a = frame.names[0]
+      let b = frame.names[1]
       throw error(place, "\"\(name)\" is ambiguous; write \(a).\(name) or \(b).\(name)")
     }
     try noteEvidence(first.meaning.term, name, at: place)

@@ -25,7 +25,8 @@ package struct Evaluator: Equatable, Sendable {
     self.init(condition, mostSteps: ConditionLimits.evaluationSteps)
   }
   package init(_ condition: CheckedCondition, mostSteps: Int) {
-    (self.condition, self.mostSteps) = (condition, mostSteps)
+    self.condition = condition
+    self.mostSteps = mostSteps
     stepsLeft = ConditionLimits.runSteps
     states = Array(repeating: TraceState(), count: condition.traced.count)
   }
@@ -176,8 +177,11 @@ struct Reading {
     _ runs: (any Runs)?, mostSteps: Int
   ) {
     self.mostSteps = mostSteps
-    (self.condition, self.states, self.world) = (condition, states, world)
-    (self.evidence, self.runs) = (evidence, runs)
+    self.condition = condition
+    self.states = states
+    self.world = world
+    self.evidence = evidence
+    self.runs = runs
     tables = Array(repeating: nil, count: condition.tables.count)
   }
 
@@ -222,7 +226,8 @@ struct Reading {
     case .binary(let symbol, let a, let b): return value(a).joined(symbol, with: value(b))
     case .happenedBefore(let a, let b): return value(a).happenedBefore(value(b)).map(Value.bool) ?? .none
     case .concurrent(let a, let b):
-      let (a, b) = (value(a), value(b))
+      let a = value(a)
+      let b = value(b)
       guard let isBefore = a.happenedBefore(b), let isAfter = b.happenedBefore(a) else { return .none }
       return .bool(!isBefore && !isAfter && a != b)
     case .query(let quantifier, let over): return query(quantifier, over)

@@ -19,7 +19,9 @@ package struct ConditionScope: Sendable {
   ) {
     self.schema = schema
     self.roster = roster
-    (self.goals, self.questions, self.runs) = (goals, questions, runs)
+    self.goals = goals
+    self.questions = questions
+    self.runs = runs
     tables = schema.tables.map { Self.withWords($0, schema) } + Self.claims
   }
 
@@ -102,8 +104,12 @@ package struct LearnerState: Equatable, Sendable {
     goals: [String] = [], tries: Int = 0, idle: Duration = .zero
   ) {
     self.verbs = verbs
-    (answerIDs, answerValues) = (answers.map(\.id), answers.map(\.value))
-    (self.claims, self.goals, self.tries, self.idle) = (claims, goals, tries, idle)
+    answerIDs = answers.map(\.id)
+    answerValues = answers.map(\.value)
+    self.claims = claims
+    self.goals = goals
+    self.tries = tries
+    self.idle = idle
   }
   func answer(_ id: String) -> Value? {
     answerIDs.firstIndex(of: id).map { answerValues[$0] }

@@ -210,7 +210,8 @@ extension Aggregate {
 extension String {
   /// Whether `part` is a substring of this text. The empty string always is.
   fileprivate func hasPart(_ part: String) -> Bool {
-    let whole = Array(unicodeScalars), wanted = Array(part.unicodeScalars)
+    let whole = Array(unicodeScalars)
+    let wanted = Array(part.unicodeScalars)
     guard wanted.count <= whole.count else { return false }
     return (0...(whole.count - wanted.count)).contains { start in
       zip(whole[start...], wanted).allSatisfy { $0 == $1 }

@@ -27,8 +27,12 @@ package struct ConditionWord: Sendable {
   private init(
     _ name: String, _ role: Role, _ group: Group, _ form: String, _ sentence: String, _ example: String
   ) {
-    (self.name, self.role, self.group) = (name, role, group)
-    (self.form, self.sentence, self.example) = (form, sentence, example)
+    self.name = name
+    self.role = role
+    self.group = group
+    self.form = form
+    self.sentence = sentence
+    self.example = example
   }
 
   package static func named(_ name: String) -> ConditionWord? { all.first { $0.name == name } }

@@ -6,7 +6,8 @@ package struct Measure: Sendable {
   package let condition: CheckedCondition
 
   /// The maximum number of measures for one condition, and of characters in the text of a measure.
-  private static let countLimit = 6, textLimit = 120
+  private static let countLimit = 6
+  private static let textLimit = 120
 
   package static func all(of condition: CheckedCondition, in scope: ConditionScope) -> [Measure] {
     guard let expression = try? ConditionText.parse(condition.text, at: condition.place) else { return [] }

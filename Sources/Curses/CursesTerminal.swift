@@ -93,7 +93,8 @@ package struct CursesTerminal: Terminal {
   }
 
   package var size: Size {
-    var columns: Int32 = 0, rows: Int32 = 0
+    var columns: Int32 = 0
+    var rows: Int32 = 0
     ct_size(&columns, &rows)
     return Size(Int(columns), Int(rows))
   }
@@ -217,7 +218,8 @@ package struct CursesTerminal: Terminal {
         span.withUnsafeMutableBufferPointer { span in
           guard let here = new.baseAddress, let there = old.baseAddress, width > 0 else { return }
           var index = start
-          let end = start + width, eight = 8 * MemoryLayout<Cell>.stride
+          let end = start + width
+          let eight = 8 * MemoryLayout<Cell>.stride
           while index < end {
             // Most cells of a row are unchanged, so compare eight at a time.
             if index + 8 <= end, memcmp(here + index, there + index, eight) == 0 {
@@ -242,7 +244,8 @@ package struct CursesTerminal: Terminal {
   }
 
   private static func cell(_ cell: Cell) -> ct_cell {
-    let style = cell.style, has = style.attributes
+    let style = cell.style
+    let has = style.attributes
     var attributes: Int32 = 0
     if has.contains(.bold) { attributes |= Int32(CT_BOLD) }
     if has.contains(.dim) { attributes |= Int32(CT_DIM) }

@@ -13,7 +13,10 @@ package struct TextRows {
   private let theme: Theme
   package private(set) var rows: [Row] = []
 
-  package init(width: Int, theme: Theme) { (self.width, self.theme) = (max(1, width), theme) }
+  package init(width: Int, theme: Theme) {
+    self.width = max(1, width)
+    self.theme = theme
+  }
 
   /// An empty row, unless there is nothing above it or it is empty already.
   package mutating func gap() {
@@ -87,7 +90,8 @@ extension Theme {
 extension Rect {
   /// A rectangle of at most that size in the middle of this one.
   package func centred(_ size: Size) -> Rect {
-    let width = min(size.width, self.width), height = min(size.height, self.height)
+    let width = min(size.width, self.width)
+    let height = min(size.height, self.height)
     return Rect(
       x: x + (self.width - width) / 2, y: y + (self.height - height) / 2, width: width, height: height)
   }

@@ -8,7 +8,9 @@ package struct Theme: Equatable, Sendable {
   package init(
     _ column: Palette.Column = .dark, glyphs: GlyphLevel = .braille, motion: Motion = .smooth
   ) {
-    (palette, self.glyphs, self.motion) = (Palette(column), glyphs, motion)
+    palette = Palette(column)
+    self.glyphs = glyphs
+    self.motion = motion
   }
   /// What the terminal can do, and whether its background is light.
   package init(_ capabilities: Capabilities, isLight: Bool) {
@@ -71,7 +73,10 @@ package protocol Pane {
 package struct Span: Equatable {
   package var text: String
   var style: Style
-  package init(_ text: String, _ style: Style = .plain) { (self.text, self.style) = (text, style) }
+  package init(_ text: String, _ style: Style = .plain) {
+    self.text = text
+    self.style = style
+  }
 }
 
 extension Canvas {

@@ -20,8 +20,12 @@ package struct TitleBar: Pane {
   package init(
     crumbs: [String], isPlaying: Bool, now: Instant, speed: String, facts: [String], theme: Theme
   ) {
-    (self.crumbs, self.isPlaying, self.now) = (crumbs, isPlaying, now)
-    (self.speed, self.facts, self.theme) = (speed, facts, theme)
+    self.crumbs = crumbs
+    self.isPlaying = isPlaying
+    self.now = now
+    self.speed = speed
+    self.facts = facts
+    self.theme = theme
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -74,7 +78,8 @@ package struct TitleBar: Pane {
 
 /// The line that says what just happened, in words; two lines where it has much to say.
 package struct StatusBar: Pane {
-  private let text: String, withoutHint: String
+  private let text: String
+  private let withoutHint: String
   package var theme: Theme
   package init(text: String, theme: Theme) { self.init(StatusLine(text: text), theme: theme) }
   package init(_ line: StatusLine, theme: Theme) {
@@ -128,7 +133,9 @@ package struct FooterBar: Pane {
   package var theme: Theme
 
   package init(items: [(key: String, label: String)], pinned: Int = 0, theme: Theme) {
-    (self.items, self.pinned, self.theme) = (items, min(pinned, items.count), theme)
+    self.items = items
+    self.pinned = min(pinned, items.count)
+    self.theme = theme
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -166,7 +173,8 @@ package struct FooterBar: Pane {
 
   /// All items if they fit; else as many as fit with `…` and the pinned ones behind them.
   private func rows(width: Int, count: Int) -> [[Item]] {
-    let columns = items.map(Self.columns), rest = [1] + columns.suffix(pinned)
+    let columns = items.map(Self.columns)
+    let rest = [1] + columns.suffix(pinned)
     if let ends = flow(columns, width: width, count: count) { return Self.cut(items, at: ends) }
     // Where the first items end, with which the rest goes in; without any, what there is room for.
     var head = max(0, items.count - pinned - 1)
@@ -182,7 +190,8 @@ package struct FooterBar: Pane {
   }
   /// How many items are behind the end of each row; nil where they do not go into so many rows.
   private func flow(_ columns: [Int], width: Int, count: Int) -> [Int]? {
-    var ends: [Int] = [], used = 0
+    var ends: [Int] = []
+    var used = 0
     for (index, columns) in columns.enumerated() {
       if used > 0, used + 2 + columns > width {
         ends.append(index)

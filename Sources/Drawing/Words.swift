@@ -57,13 +57,16 @@ extension MessageView {
 /// `heartbeat epoch=2`, `heartbeat`, `epoch=2`: the names of a message by what it carries first, in the
 /// words of the list of events. The name of a copy ends with a stroke.
 struct MessageLabels {
-  let kind: String, first: Payload.Part?, copy: String
+  let kind: String
+  let first: Payload.Part?
+  let copy: String
 
   /// All of them, the best first. Where many messages are on their way, their bare values tell them apart,
   /// and more would cover the links.
   func inOrder(preferringValue: Bool) -> [String] {
     guard let first else { return [kind + copy] }
-    let value = first.words, labelled = first.label.map { "\($0)=\(value)" } ?? value
+    let value = first.words
+    let labelled = first.label.map { "\($0)=\(value)" } ?? value
     let both = "\(kind) \(labelled)\(copy)"
     return preferringValue ? [value + copy, both, kind + copy] : [both, kind + copy, labelled + copy]
   }
@@ -75,7 +78,8 @@ extension String {
   /// As much as fits, up to the end of a word outside of brackets, and the sign that there is more.
   package func cut(to width: Int) -> String {
     guard columns > width else { return self }
-    var depth = 0, end: Index?
+    var depth = 0
+    var end: Index?
     var column = 0
     for index in indices {
       guard column + 2 <= width else { break }

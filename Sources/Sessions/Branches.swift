@@ -33,7 +33,8 @@ package struct Branches: Equatable, Sendable {
   private var redone: [Course] = []
 
   package init(commands: [Timed<Command>] = [], end: Position = .start) {
-    (self.commands, self.end) = (commands, end)
+    self.commands = commands
+    self.end = end
   }
 
   /// The number of this branch, from 1. Every action in the past begins a new branch.
@@ -43,7 +44,8 @@ package struct Branches: Equatable, Sendable {
   /// The other branches that undo and redo can reach. `start` is the time at which a branch separates, and
   /// `end` the time up to which it was played.
   package var others: [(number: Int, start: Instant, end: Instant)] {
-    let before = undone.filter(\.isFork), after = redone.filter(\.isFork).reversed()
+    let before = undone.filter(\.isFork)
+    let after = redone.filter(\.isFork).reversed()
     return before.enumerated().map { ($0.offset + 1, $0.element.action.instant, $0.element.end.instant) }
       + after.enumerated().map { (number + $0.offset + 1, $0.element.action.instant, $0.element.end.instant) }
   }

@@ -33,7 +33,8 @@ package struct Change: Hashable, Sendable {
   package let record: Int?
   /// The indices of all trace records of the event.
   package let records: Range<Int>
-  package let old: Reading, new: Reading
+  package let old: Reading
+  package let new: Reading
 }
 
 /// The watched value at one moment.

@@ -21,7 +21,9 @@ package struct Chaos: Sendable {
     _ entry: SystemEntry, until end: Instant? = nil, settings: [Command] = [], kinds: [FaultKind]? = nil,
     demandsOrder: Bool = false
   ) {
-    (self.entry, self.settings, self.kinds) = (entry, settings, kinds)
+    self.entry = entry
+    self.settings = settings
+    self.kinds = kinds
     self.demandsOrder = demandsOrder
     let roster = entry.schema.roster(with: settings)
     var world = entry.make(Setup(seed: 0, roster: roster))

@@ -50,8 +50,10 @@ package enum ChaosLine: Equatable, Sendable {
 /// The merged results of several chaos runs of the same job.
 package struct ChaosSum: Sendable {
   package struct Violated: Equatable, Sendable {
-    package let seed: UInt64, sentence: String
-    package var reproduce: String?, show: String?
+    package let seed: UInt64
+    package let sentence: String
+    package var reproduce: String?
+    package var show: String?
   }
   package private(set) var job: String?
   /// The seeds with a violation, each of them once.
@@ -76,7 +78,8 @@ package struct ChaosSum: Sendable {
         guard self.job ?? job == job else {
           throw problem("this is from a different job: \(quotedForMessage(job)), not \(self.job ?? "")")
         }
-        (self.job, open) = (job, (seeds, shard))
+        self.job = job
+        open = (seeds, shard)
         if !ranges.contains(seeds) { ranges.append(seeds) }
         guard let low = ranges.map(\.lowerBound).min(), let high = ranges.map(\.upperBound).max(),
           high - low <= Self.mostSeeds
@@ -113,7 +116,8 @@ package struct ChaosSum: Sendable {
     guard let low = ranges.map(\.lowerBound).min(), let high = ranges.map(\.upperBound).max() else {
       return (0, 0, [], [])
     }
-    var counts = [UInt8](repeating: 0, count: Int(high - low)), wanted = counts
+    var counts = [UInt8](repeating: 0, count: Int(high - low))
+    var wanted = counts
     for range in ranges { for seed in range { wanted[Int(seed - low)] = 1 } }
     for run in runs {
       for index in 0..<run.count {

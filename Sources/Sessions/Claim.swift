@@ -80,11 +80,14 @@ package enum Claim: Hashable, Sendable {
 
 /// A claim of the learner with its verdict.
 package struct JudgedClaim: Equatable, Sendable {
-  package let claim: Claim, isRight: Bool
+  package let claim: Claim
+  package let isRight: Bool
   /// What was measured in the run for the row of the claim.
   private let measured: [Value]
   package init(_ claim: Claim, isRight: Bool, measured: [Value] = []) {
-    (self.claim, self.isRight, self.measured) = (claim, isRight, measured)
+    self.claim = claim
+    self.isRight = isRight
+    self.measured = measured
   }
 
   /// What the claim is about. Of several claims about one thing, the last one counts.

@@ -3,7 +3,8 @@ import Engine
 /// Two runs that are shown at the same moment, and the differences between them.
 package struct Comparison: Sendable {
   /// The complete runs, both at the playhead.
-  package private(set) var left: Session, right: Session
+  package private(set) var left: Session
+  package private(set) var right: Session
   /// The first difference; nil if there is none in the time that both runs have been played.
   package let first: FirstDifference?
   package private(set) var now: Instant
@@ -65,7 +66,8 @@ package struct Comparison: Sendable {
 
   /// The commands that only the left run has at their position, and those that only the right run has.
   package var ownCommands: (left: [Timed<Command>], right: [Timed<Command>]) {
-    let (a, b) = (Self.commands(left.run), Self.commands(right.run))
+    let a = Self.commands(left.run)
+    let b = Self.commands(right.run)
     return (Self.rest(of: a, without: b), Self.rest(of: b, without: a))
   }
   private static func commands(_ run: Run) -> [Timed<Command>] { run.scenario.script + run.commands }
@@ -100,7 +102,8 @@ package struct Difference: Equatable, Sendable {
   }
   package let subject: Subject
   /// The values in the two worlds, with `-` for a missing one.
-  package let left: String, right: String
+  package let left: String
+  package let right: String
 
   /// The node that differs; nil for counts and operations.
   package var node: NodeID? { if case .node(let id, _) = subject { id } else { nil } }
@@ -110,7 +113,9 @@ package struct Difference: Equatable, Sendable {
   }
   private init?(_ subject: Subject, _ left: String, _ right: String) {
     guard left != right else { return nil }
-    (self.subject, self.left, self.right) = (subject, left, right)
+    self.subject = subject
+    self.left = left
+    self.right = right
   }
 
   private static func counts(_ left: any World, _ right: any World) -> [Difference] {
@@ -130,11 +135,13 @@ package struct Difference: Equatable, Sendable {
   /// Returns the differences of one node. There are none for a node that only one run has.
   static func nodes(_ left: any World, _ right: any World, _ id: NodeID) -> [Difference] {
     guard id.index < right.roster.count else { return [] }
-    let (a, b) = (left.node(id), right.node(id))
+    let a = left.node(id)
+    let b = right.node(id)
     var names = (a.inspection?.fields ?? []).map(\.name)
     names += (b.inspection?.fields ?? []).map(\.name).filter { !names.contains($0) }
     let fields = names.compactMap { name -> Difference? in
-      let (ours, theirs) = (a.inspection?[name]?.description, b.inspection?[name]?.description)
+      let ours = a.inspection?[name]?.description
+      let theirs = b.inspection?[name]?.description
       return Difference(.node(id, field: name), ours ?? "-", theirs ?? "-")
     }
     let condition = Difference(.node(id, field: "condition"), a.condition.rawValue, b.condition.rawValue)

@@ -9,7 +9,10 @@ struct FaultGenerator {
   private(set) var steps: [Timed<FaultPlan.Step>] = []
 
   init(random: Random, roster: Roster, schema: Schema, end: Int64) {
-    (self.random, self.roster, self.schema, self.end) = (random, roster, schema, end)
+    self.random = random
+    self.roster = roster
+    self.schema = schema
+    self.end = end
   }
 
   /// Draws all faults of one kind.
@@ -82,7 +85,8 @@ struct FaultGenerator {
   private mutating func partitions() {
     for episode in episodes() {
       let order = permuted(nodes)
-      let half = nodes.count / 2, size = 1 + below(nodes.count - 1)
+      let half = nodes.count / 2
+      let size = 1 + below(nodes.count - 1)
       switch below(nodes.count > 2 ? 6 : 3) {
       case 0: part([[order[0]], Array(order[1...])], episode)
       case 1: part([Array(order[..<size]), Array(order[size...])], episode)
@@ -181,7 +185,8 @@ struct FaultGenerator {
 
   /// A period of at least one millisecond. All times are in milliseconds.
   struct Episode {
-    let start: Int64, end: Int64
+    let start: Int64
+    let end: Int64
     var size: Int64 { end - start }
     var length: Duration { .milliseconds(size) }
   }

@@ -36,7 +36,9 @@ struct FaultIntervals: Equatable, Sendable {
     case .partition, .isolate: isParted = true
     case .cut(let links, nil): cuts.formUnion(directions(links, roster))
     case .mend(let links, nil): cuts.subtract(directions(links, roster))
-    case .heal: (isParted, cuts) = (false, [])
+    case .heal:
+      isParted = false
+      cuts = []
     default: return
     }
     if isParted || !cuts.isEmpty { begin(.cut, nil, at: time) } else { end(.cut, nil, at: time) }

@@ -57,14 +57,17 @@ package struct FaultPlan: Equatable, Sendable {
     steps.append(Timed(Position(phases.healed), .healAll))
     var workload = WorkloadGenerator(seed: seed, schema: schema, roster: roster)
     steps += workload.steps(in: phases)
-    (self.seed, self.phases, self.kinds) = (seed, phases, existing)
+    self.seed = seed
+    self.phases = phases
+    self.kinds = existing
     self.steps = sortedByPosition(steps)
   }
 }
 
 /// The phases of a plan. All faults end at `healed`, and from `settled` on the system must make progress.
 package struct PlanPhases: Equatable, Sendable {
-  package let healed: Instant, settled: Instant
+  package let healed: Instant
+  package let settled: Instant
   /// The start of the last operation, which leaves it enough time to end.
   package let last: Instant
   package let end: Instant
@@ -93,7 +96,8 @@ extension Roster {
 
 /// The run is too short for all phases of a fault plan.
 package struct PlanTooShort: Error, Equatable, Sendable, CustomStringConvertible {
-  package let system: String, least: Duration
+  package let system: String
+  package let least: Duration
   package var description: String {
     "too short for a fault plan: faults, then \(system) settles, then progress: at least \(least.text)"
   }

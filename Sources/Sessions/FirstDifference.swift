@@ -5,7 +5,8 @@ import Engine
 package struct FirstDifference: Sendable {
   package let instant: Instant
   /// The trace lines at that instant that only one run has.
-  package let left: [TraceView], right: [TraceView]
+  package let left: [TraceView]
+  package let right: [TraceView]
   /// The differences between the nodes after that instant.
   package let nodes: [Difference]
 
@@ -13,7 +14,8 @@ package struct FirstDifference: Sendable {
   static func find(
     _ left: Run, _ right: Run, until end: Instant, while goesOn: (Double) -> Bool
   ) -> FirstDifference? {
-    var a = RunCursor(Playback(left.scenario), left), b = RunCursor(Playback(right.scenario), right)
+    var a = RunCursor(Playback(left.scenario), left)
+    var b = RunCursor(Playback(right.scenario), right)
     guard a.world.roster == b.world.roster, a.world.schema.description.name == b.world.schema.description.name
     else {
       return FirstDifference(instant: .zero, left: [], right: [], nodes: [])
@@ -22,11 +24,13 @@ package struct FirstDifference: Sendable {
     let length = Double(max(1, end.microseconds))
     for count in 0... {
       if count % 1_000 == 0, !goesOn(Double(a.world.now.microseconds) / length) { return nil }
-      let (new, other) = (a.news(), b.news())
+      let new = a.news()
+      let other = b.news()
       if let instant = parting(new, other, a.world, b.world, &twins), instant <= end {
         return describe(left, right, at: instant)
       }
-      let (isMoving, isOtherMoving) = (a.step(until: end), b.step(until: end))
+      let isMoving = a.step(until: end)
+      let isOtherMoving = b.step(until: end)
       guard isMoving || isOtherMoving else { break }
     }
     guard let instant = parting(a.news(), b.news(), a.world, b.world, &twins) else { return nil }
@@ -46,7 +50,8 @@ package struct FirstDifference: Sendable {
     return touched.contains { !twins.areSame($0, a, b) } ? a.now : nil
   }
   private static func isSame(_ a: any World, _ left: Int, _ b: any World, _ right: Int) -> Bool {
-    let (one, two) = (a.traceEvent(left), b.traceEvent(right))
+    let one = a.traceEvent(left)
+    let two = b.traceEvent(right)
     guard one.time == two.time, one.kind == two.kind, one.node == two.node, one.other == two.other,
       one.message == two.message, one.lamport == two.lamport
     else { return false }
@@ -57,10 +62,12 @@ package struct FirstDifference: Sendable {
   private static func describe(
     _ left: Run, _ right: Run, at instant: Instant
   ) -> FirstDifference {
-    var a = Playback(left.scenario), b = Playback(right.scenario)
+    var a = Playback(left.scenario)
+    var b = Playback(right.scenario)
     a.run(left.commands, to: Position(instant))
     b.run(right.commands, to: Position(instant))
-    let (ours, theirs) = (lines(a.world, at: instant), lines(b.world, at: instant))
+    let ours = lines(a.world, at: instant)
+    let theirs = lines(b.world, at: instant)
     return FirstDifference(
       instant: instant, left: rest(of: ours, without: theirs), right: rest(of: theirs, without: ours),
       nodes: a.world.roster.ids.flatMap { Difference.nodes(a.world, b.world, $0) })
@@ -114,7 +121,9 @@ private struct RunCursor {
   private var seen = 0
 
   init(_ playback: Playback, _ run: Run) {
-    (self.playback, commands, end) = (playback, run.commands, run.end)
+    self.playback = playback
+    commands = run.commands
+    end = run.end
     self.playback.applyDue(commands)
   }
   var world: any World { playback.world }

@@ -12,11 +12,13 @@ package struct Marks: Sendable {
     case epoch
   }
   package struct Mark: Equatable, Sendable {
-    package let instant: Instant, kind: Kind
+    package let instant: Instant
+    package let kind: Kind
   }
   /// The latest epoch that any node knows from this instant on.
   package struct EpochSpan: Equatable, Sendable {
-    package let instant: Instant, epoch: Int
+    package let instant: Instant
+    package let epoch: Int
   }
   /// The marks, ordered by time.
   package private(set) var marks: [Mark] = []

@@ -178,7 +178,8 @@ extension World {
     if !sides.isEmpty { return ["the network is partitioned"] }
     for from in roster.ids {
       for to in roster.ids where from != to {
-        let link = link(from: from, to: to), name = "\(roster.name(from))>\(roster.name(to))"
+        let link = link(from: from, to: to)
+        let name = "\(roster.name(from))>\(roster.name(to))"
         if link.isCut { return ["\(name) is cut"] }
         if let kind = link.cutKinds.first { return ["\(name) is cut for \(kind)"] }
         if link.cloggedUntil != nil { return ["\(name) is clogged"] }

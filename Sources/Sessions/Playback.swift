@@ -151,7 +151,8 @@ package struct Playback: Sendable {
   /// for it.
   package init(untilStormOrEndOf run: Run, while isAwaited: () -> Bool = { true }) {
     self.init(run.scenario)
-    var most = PlannedRun.mostEvents(of: run.scenario.roster, until: run.end.instant), count = 0
+    var most = PlannedRun.mostEvents(of: run.scenario.roster, until: run.end.instant)
+    var count = 0
     while isAwaited() {
       count = min(most, count + PlannedRun.eventsBetweenLooks)
       if self.run(run.commands, to: run.end, mostEvents: count) || world.stopReason != nil { return }

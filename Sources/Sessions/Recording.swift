@@ -10,7 +10,10 @@ package struct Run: Equatable, Sendable {
   package var commands: [Timed<Command>] { branches.commands }
   package var end: Position { branches.end }
   package init(name: String, scenario: Scenario, branches: Branches = Branches(), digest: RunDigest? = nil) {
-    (self.name, self.scenario, self.branches, self.digest) = (name, scenario, branches, digest)
+    self.name = name
+    self.scenario = scenario
+    self.branches = branches
+    self.digest = digest
   }
 
   /// Adds a command, like `Branches.submit`. The digest becomes nil, because the run goes on after it.
@@ -50,7 +53,8 @@ package struct Run: Equatable, Sendable {
 
 /// The step of a lesson in which a recording was made.
 package struct LessonStep: Equatable, Sendable {
-  package var lesson: String, step: String
+  package var lesson: String
+  package var step: String
   /// What the lesson looked like at the time; nil in recordings that are older than fingerprints.
   package var fingerprint: Fingerprint?
 
@@ -87,7 +91,8 @@ package struct Recording: Equatable, Sendable {
   /// What the learner has said of the run since the lesson's step began.
   package var claims: [Claim] = []
   /// The node whose knowledge limits the view (the fog), and whether there was any fog since the step began.
-  package var fog: String?, wasFogged = false
+  package var fog: String?
+  package var wasFogged = false
   package init() {}
 
   /// Returns the bookmark with this name, or else the last run with it.

@@ -3,9 +3,12 @@ import Engine
 /// The text format of recordings. Each line is one action, and lines are only appended.
 package enum RecordingText {
   /// The version of the format. In version 1, the digest of a run also depended on the wording of its events.
-  static let version = "2", oldVersion = "1"
+  static let version = "2"
+  static let oldVersion = "1"
   package static let header = "netsplit recording \(version)"
-  package static let mostLines = 1_000_000, mostRuns = 1_000, mostBytes = 16 << 20
+  package static let mostLines = 1_000_000
+  package static let mostRuns = 1_000
+  package static let mostBytes = 16 << 20
 
   /// Returns one line without its line end. `text` must have the names of the run's nodes and clients.
   package static func line(_ line: RecordingLine, in text: CommandText) -> String {
@@ -181,7 +184,8 @@ struct RecordingReader {
     }
     try reader.expectEnd()
     recording.lesson = LessonStep(lesson: lesson.text, step: step.text, fingerprint: fingerprint)
-    (recording.claims, recording.wasFogged) = ([], false)
+    recording.claims = []
+    recording.wasFogged = false
   }
 
   /// Parses `node-view n3` or `node-view off`. Older recordings call it `fog`.

@@ -8,7 +8,8 @@ package struct RunSeries: Sendable {
   /// The statistics for the times from `width * index` up to, but not including, `width * (index + 1)`.
   package struct Bucket: Equatable, Sendable {
     /// The number of operations that ended, and how many of them succeeded.
-    package var ended = 0, answered = 0
+    package var ended = 0
+    package var answered = 0
     /// The latencies of the operations that succeeded, in microseconds and in no order.
     package var latencies: [Int64] = []
     /// The maximum number of operations that waited for an answer at the same time.
@@ -42,10 +43,12 @@ package struct RunSeries: Sendable {
   package private(set) var buckets: [Bucket] = []
   /// The width of each bucket in microseconds.
   package private(set) var width: Int64 = Self.leastWidth
-  package static let leastWidth: Int64 = 50_000, mostBuckets = 512
+  package static let leastWidth: Int64 = 50_000
+  package static let mostBuckets = 512
 
   private var roster = 0
-  private var seen = 0, begun = 0
+  private var seen = 0
+  private var begun = 0
   private var last: TraceEvent?
   private var generation = -1
   /// The numbers of the operations that have not ended yet.

@@ -13,8 +13,11 @@ package struct Scenario: Equatable, Sendable {
   package init(
     system: SystemEntry, version: Int? = nil, seed: UInt64 = 1, roster: Roster, script: [Timed<Command>] = []
   ) {
-    (self.system, self.version, self.seed) = (system, version, seed)
-    (self.roster, self.script) = (roster, script)
+    self.system = system
+    self.version = version
+    self.seed = seed
+    self.roster = roster
+    self.script = script
   }
   package var setup: Setup { Setup(seed: seed, roster: roster) }
 
@@ -55,7 +58,8 @@ extension [Timed<Command>] {
   /// who does not take part there are left out.
   package func translated(from old: Roster, to new: Roster) -> Self {
     guard old.names != new.names else { return self }
-    let before = CommandText(roster: old), after = CommandText(roster: new)
+    let before = CommandText(roster: old)
+    let after = CommandText(roster: new)
     return compactMap { timed in
       (try? after.parse(before.print(timed.content))).map { Timed(timed.position, $0) }
     }

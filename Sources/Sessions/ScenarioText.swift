@@ -21,14 +21,21 @@ package struct ScenarioReader {
   private var base: Scenario?
 
   /// - Parameter line: The line where the scenario begins, for the error message about an empty scenario.
-  package init(systems: Catalog, line: Int = 1) { (self.systems, lastLine) = (systems, line) }
+  package init(systems: Catalog, line: Int = 1) {
+    self.systems = systems
+    lastLine = line
+  }
 
   /// Continues a complete scenario. Only more commands and another seed can be added.
   init(continuing scenario: Scenario) {
     self.init(systems: Catalog([]))
-    (system, version) = (scenario.system, scenario.version)
-    (nodes, clients, groups) = (scenario.roster.nodes, scenario.roster.clients, scenario.roster.groups)
-    (script, base) = (scenario.script, scenario)
+    system = scenario.system
+    version = scenario.version
+    nodes = scenario.roster.nodes
+    clients = scenario.roster.clients
+    groups = scenario.roster.groups
+    script = scenario.script
+    base = scenario
     commandText = CommandText(roster: scenario.roster, schema: scenario.system.schema)
   }
 
@@ -127,7 +134,9 @@ extension ScenarioReader {
     let roster = roster(of: schema)
     let commands = try CommandText(roster: roster, schema: schema).parse(&reader)
     guard let setting = commands.first, let new = schema.resized(roster, by: setting) else { return false }
-    (nodes, clients, groups) = (new.nodes, new.clients, new.groups)
+    nodes = new.nodes
+    clients = new.clients
+    groups = new.groups
     return true
   }
 

@@ -7,7 +7,8 @@ package struct Script: Equatable, Sendable {
   /// The end of the run; nil if the text has no `until`.
   package var until: Position?
   package init(commands: [Timed<Command>] = [], until: Position? = nil) {
-    (self.commands, self.until) = (commands, until)
+    self.commands = commands
+    self.until = until
   }
 }
 

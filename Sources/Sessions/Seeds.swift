@@ -21,7 +21,8 @@ extension Range<UInt64> {
       self = seed..<(seed + 1)
       return
     }
-    let first = try number(text[..<dots.lowerBound]), rest = text[dots.upperBound...]
+    let first = try number(text[..<dots.lowerBound])
+    let rest = text[dots.upperBound...]
     guard let sign = rest.first, sign == "." || sign == "<" else {
       // Without quotes, a shell takes `<1000` as a redirection and passes only `0..`.
       throw SeedError("expected seeds such as 0...999 or, with the quotes, '0..<1000', found \(found)")
@@ -37,9 +38,13 @@ extension Range<UInt64> {
 /// One of several processes that share a range of seeds. Each process takes every `count`-th seed.
 package struct Shard: Equatable, Sendable {
   /// The number of this shard, from 1, and the number of all shards.
-  package let number: UInt64, count: UInt64
+  package let number: UInt64
+  package let count: UInt64
   package static let whole = Shard(number: 1, count: 1)
-  private init(number: UInt64, count: UInt64) { (self.number, self.count) = (number, count) }
+  private init(number: UInt64, count: UInt64) {
+    self.number = number
+    self.count = count
+  }
 
   package var text: String { "\(number)/\(count)" }
 

@@ -216,7 +216,8 @@ package struct Session: Sendable {
 
   /// Lets time pass up to an instant, with at most `mostEvents` events.
   package mutating func advance(to instant: Instant, mostEvents: Int) -> Advance {
-    let count = playback.world.eventCount, limit = count + min(mostEvents, .max - count)
+    let count = playback.world.eventCount
+    let limit = count + min(mostEvents, .max - count)
     let isUndisturbed = run(to: Position(instant), orEvent: limit, pausing: true)
     let isUnderWay = isUndisturbed && playback.world.eventCount >= limit
     noteProgress()
@@ -243,7 +244,8 @@ package struct Session: Sendable {
 
   /// Returns the last snapshot that fits, by binary search. All snapshots before one that fits must fit too.
   private func lastSnapshot(where fits: (Playback) -> Bool) -> Playback? {
-    var (low, high) = (0, snapshots.count)
+    var low = 0
+    var high = snapshots.count
     while low < high {
       let middle = (low + high) / 2
       if fits(snapshots[middle]) { low = middle + 1 } else { high = middle }

@@ -28,8 +28,11 @@ package struct Shrinking: Sendable {
     _ failure: Chaos.FailingSeed, of chaos: Chaos, mostRuns: Int = 500,
     while goesOn: @escaping @Sendable () -> Bool = { true }
   ) {
-    (self.chaos, seed, promise) = (chaos, failure.seed, failure.violation.promise)
-    (self.mostRuns, self.goesOn) = (mostRuns, goesOn)
+    self.chaos = chaos
+    seed = failure.seed
+    promise = failure.violation.promise
+    self.mostRuns = mostRuns
+    self.goesOn = goesOn
     let guarantees = chaos.entry.schema.guarantees
     let always =
       guarantees.invariants + guarantees.historyGuarantees.map(\.promise) + [

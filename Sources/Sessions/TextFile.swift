@@ -69,7 +69,9 @@ package struct TextFile: Equatable, Sendable {
       if !isUnfinished { try TextFile.check(text, path: path, line: lines.count + 1) }
       lines.append(text)
     }
-    (self.path, self.lines, self.isCut) = (path, lines, isCut)
+    self.path = path
+    self.lines = lines
+    self.isCut = isCut
   }
 
   private static func check(_ text: String, path: String, line: Int) throws(TextFileError) {
@@ -248,12 +250,20 @@ func firstInvalidByte(_ bytes: ArraySlice<UInt8>) -> Int? {
     var second: ClosedRange<UInt8> = 0x80...0xBF
     switch first {
     case 0xC2...0xDF: length = 2
-    case 0xE0: (length, second) = (3, 0xA0...0xBF)
-    case 0xED: (length, second) = (3, 0x80...0x9F)
+    case 0xE0:
+      length = 3
+      second = 0xA0...0xBF
+    case 0xED:
+      length = 3
+      second = 0x80...0x9F
     case 0xE1...0xEF: length = 3
-    case 0xF0: (length, second) = (4, 0x90...0xBF)
+    case 0xF0:
+      length = 4
+      second = 0x90...0xBF
     case 0xF1...0xF3: length = 4
-    case 0xF4: (length, second) = (4, 0x80...0x8F)
+    case 0xF4:
+      length = 4
+      second = 0x80...0x8F
     default: return index
     }
     guard index + length <= bytes.endIndex, second.contains(bytes[index + 1]),

@@ -2,7 +2,9 @@ import Engine
 
 /// The limits for the text of scenarios, scripts and recordings.
 package enum TextLimits {
-  package static let nodes = 200, clients = 50, groups = 100
+  package static let nodes = 200
+  package static let clients = 50
+  package static let groups = 100
   /// The maximum number of commands in one scenario, script or run.
   package static let commands = 10_000
 }

@@ -19,7 +19,8 @@ struct WorkloadGenerator {
     random = Random(seed: seed, stream: "fault plan operations")
     self.roster = roster
     let examples = schema.description.examples.map { $0.split(separator: " ").map(String.init) }
-    var keys: [String] = [], hasNumbers = false
+    var keys: [String] = []
+    var hasNumbers = false
     forms = schema.requests.compactMap { usage in
       let same = examples.filter { $0.first == usage.kind && $0.count == usage.arguments.count + 1 }
       for example in same {

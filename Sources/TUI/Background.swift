@@ -4,7 +4,9 @@ package enum Background: Hashable, Sendable {
 
   /// Decides by the perceived brightness of a colour, given as 0xRRGGBB.
   package init(rgb: Int) {
-    let red = rgb >> 16 & 0xFF, green = rgb >> 8 & 0xFF, blue = rgb & 0xFF
+    let red = rgb >> 16 & 0xFF
+    let green = rgb >> 8 & 0xFF
+    let blue = rgb & 0xFF
     self = 2 * (2126 * red + 7152 * green + 722 * blue) > 10_000 * 255 ? .light : .dark
   }
 

@@ -10,7 +10,8 @@ package struct DotCanvas: Hashable, Sendable {
   private var patterns: [UInt8]
 
   package init(_ rect: Rect, glyphs level: GlyphLevel) {
-    (self.rect, self.level) = (rect, level)
+    self.rect = rect
+    self.level = level
     patterns = Array(repeating: 0, count: rect.width * rect.height)
   }
 
@@ -19,7 +20,8 @@ package struct DotCanvas: Hashable, Sendable {
 
   /// Sets one dot.
   package mutating func dot(_ point: Point) {
-    let (column, dotColumn) = point.x.floorDivided(by: 2), (row, dotRow) = point.y.floorDivided(by: 4)
+    let (column, dotColumn) = point.x.floorDivided(by: 2)
+    let (row, dotRow) = point.y.floorDivided(by: 4)
     guard rect.contains(Point(column, row)) else { return }
     // Unicode numbers the dots 1 2 3 7 down the left side and 4 5 6 8 down the right.
     let bit: UInt8 = dotRow == 3 ? 0x40 << dotColumn : 1 << (dotRow + dotColumn * 3)
@@ -46,7 +48,8 @@ package struct DotCanvas: Hashable, Sendable {
       for column in 0..<rect.width {
         let pattern = patterns[row * rect.width + column]
         guard pattern != 0 else { continue }
-        let point = Point(rect.x + column, rect.y + row), below = canvas[point]
+        let point = Point(rect.x + column, rect.y + row)
+        let below = canvas[point]
         let dots = below.scalar.value &- 0x2800
         if level == .braille, dots <= 0xFF {
           canvas[point] = Cell(Self.sign(pattern | UInt8(dots)), over ? style : below.style)
@@ -71,8 +74,12 @@ package struct DotCanvas: Hashable, Sendable {
   private static func clip(_ start: Point, _ end: Point, to rect: Rect) -> (Point, Point)? {
     guard !rect.isEmpty else { return nil }
     if rect.contains(start), rect.contains(end) { return (start, end) }
-    let x = Double(start.x), y = Double(start.y), width = Double(end.x) - x, height = Double(end.y) - y
-    var enters = 0.0, leaves = 1.0
+    let x = Double(start.x)
+    let y = Double(start.y)
+    let width = Double(end.x) - x
+    let height = Double(end.y) - y
+    var enters = 0.0
+    var leaves = 1.0
     let sides = [
       (-width, x - Double(rect.x)), (width, Double(rect.maxX - 1) - x),
       (-height, y - Double(rect.y)), (height, Double(rect.maxY - 1) - y),
@@ -97,9 +104,13 @@ package struct DotCanvas: Hashable, Sendable {
 
   /// The points of a line, ends included (Bresenham 1965).
   private static func steps(from start: Point, to end: Point) -> [Point] {
-    let width = abs(end.x - start.x), height = abs(end.y - start.y)
-    let right = start.x < end.x ? 1 : -1, down = start.y < end.y ? 1 : -1
-    var point = start, error = width - height, points = [start]
+    let width = abs(end.x - start.x)
+    let height = abs(end.y - start.y)
+    let right = start.x < end.x ? 1 : -1
+    let down = start.y < end.y ? 1 : -1
+    var point = start
+    var error = width - height
+    var points = [start]
     points.reserveCapacity(max(width, height) + 1)
     while point != end {
       let doubled = 2 * error

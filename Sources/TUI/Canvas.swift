@@ -21,7 +21,8 @@ package struct Cell: Hashable, Sendable {
     set { bits = bits & 0xFFFF_FFFF | Self.bits(of: newValue) }
   }
   private static func bits(of style: Style) -> UInt64 {
-    let (front, back) = (style.foreground + 1, style.background + 1)
+    let front = style.foreground + 1
+    let back = style.background + 1
     return (UInt64(truncatingIfNeeded: front) & 0xFFF) << 32
       | (UInt64(truncatingIfNeeded: back) & 0xFFF) << 44
       | (UInt64(style.attributes.rawValue) & 0xFF) << 56
@@ -33,9 +34,13 @@ package struct Cell: Hashable, Sendable {
 
 /// A cell with its position. If `isUnder` is set, it is drawn only where the canvas is blank.
 package struct PlacedCell: Sendable {
-  package let place: Point, cell: Cell, isUnder: Bool
+  package let place: Point
+  package let cell: Cell
+  package let isUnder: Bool
   package init(_ cell: Cell, at place: Point, isUnder: Bool) {
-    (self.cell, self.place, self.isUnder) = (cell, place, isUnder)
+    self.cell = cell
+    self.place = place
+    self.isUnder = isUnder
   }
 }
 
@@ -43,7 +48,8 @@ package struct PlacedCell: Sendable {
 /// that was never inserted, but it is never false for one that was.
 package struct RowSet: Sendable {
   private var bits: InlineArray<4, UInt64>
-  package static let none = RowSet(bits: .init(repeating: 0)), all = RowSet(bits: .init(repeating: .max))
+  package static let none = RowSet(bits: .init(repeating: 0))
+  package static let all = RowSet(bits: .init(repeating: .max))
   package func contains(_ row: Int) -> Bool { bits[row >> 6 & 3] &>> UInt64(row & 63) & 1 == 1 }
   package mutating func insert(_ row: Int) { bits[row >> 6 & 3] |= 1 &<< UInt64(row & 63) }
   package mutating func formUnion(_ other: RowSet) {
@@ -89,7 +95,8 @@ package struct Canvas: Equatable, Sendable {
   /// Writes `text` from `point` to the right, one cell for each scalar. Returns the column after it.
   @discardableResult
   package mutating func write(_ text: String, at point: Point, style: Style = .plain) -> Int {
-    let open = open, blank = Cell(" ", style)
+    let open = open
+    let blank = Cell(" ", style)
     var x = point.x
     guard point.y >= open.y, point.y < open.maxY else { return x + text.columns }
     dirtyRows.insert(point.y)
@@ -97,7 +104,8 @@ package struct Canvas: Equatable, Sendable {
     // Most texts are ASCII, which needs no decoding.
     let count = text.utf8.withContiguousStorageIfAvailable { bytes -> Int? in
       for byte in bytes where byte >= 0x80 { return nil }
-      let first = max(0, open.x - x), end = min(bytes.count, open.maxX - x)
+      let first = max(0, open.x - x)
+      let end = min(bytes.count, open.maxX - x)
       guard first < end else { return bytes.count }
       cells.withUnsafeMutableBufferPointer { cells in
         for index in first..<end {
@@ -136,7 +144,8 @@ package struct Canvas: Equatable, Sendable {
     var part = Canvas(Size(rect.width, rect.height))
     let inside = rect.intersection(Rect(size))
     for y in inside.y..<inside.maxY {
-      let from = y * size.width + inside.x, to = (y - rect.y) * rect.width + inside.x - rect.x
+      let from = y * size.width + inside.x
+      let to = (y - rect.y) * rect.width + inside.x - rect.x
       part.cells.replaceSubrange(to..<to + inside.width, with: cells[from..<from + inside.width])
     }
     return part
@@ -150,17 +159,20 @@ package struct Canvas: Equatable, Sendable {
     let inside = place.intersection(open)
     for y in inside.y..<inside.maxY where rows.contains(y) {
       dirtyRows.insert(y)
-      let from = (y - origin.y) * other.size.width + inside.x - origin.x, to = y * size.width + inside.x
+      let from = (y - origin.y) * other.size.width + inside.x - origin.x
+      let to = y * size.width + inside.x
       cells.replaceSubrange(to..<to + inside.width, with: other.cells[from..<from + inside.width])
     }
   }
   /// Draws cells at their positions. Those with `isUnder` are drawn only where the canvas is blank.
   package mutating func put(_ placed: [PlacedCell]) {
-    let open = open, width = size.width
+    let open = open
+    let width = size.width
     var dirtyRows = dirtyRows
     cells.withUnsafeMutableBufferPointer { cells in
       for index in placed.indices where open.contains(placed[index].place) {
-        let place = placed[index].place, start = place.y * width
+        let place = placed[index].place
+        let start = place.y * width
         if placed[index].isUnder, cells[start + place.x].scalar != " " { continue }
         cells[start + place.x] = placed[index].cell
         dirtyRows.insert(place.y)

@@ -9,14 +9,16 @@ package struct Capabilities: Hashable, Sendable {
     package var colours: Colours?
     package var glyphs: GlyphLevel?
     package init(colours: Colours? = nil, glyphs: GlyphLevel? = nil) {
-      (self.colours, self.glyphs) = (colours, glyphs)
+      self.colours = colours
+      self.glyphs = glyphs
     }
   }
   package var colours: Colours
   package var glyphs: GlyphLevel
 
   package init(colours: Colours = .palette256, glyphs: GlyphLevel = .braille) {
-    (self.colours, self.glyphs) = (colours, glyphs)
+    self.colours = colours
+    self.glyphs = glyphs
   }
 
   /// Chooses by the environment and by terminfo.

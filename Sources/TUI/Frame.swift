@@ -7,10 +7,14 @@
 package struct Frame: Hashable, Sendable {
   package var kind: BorderKind
   /// The texts in the top edge: a name on the left, and a state on the right.
-  package var title: String, rightTitle: String
+  package var title: String
+  package var rightTitle: String
   /// The texts in the bottom edge: keys on the left, and a count on the right.
-  package var note: String, rightNote: String
-  package var style: Style, titleStyle: Style, noteStyle: Style
+  package var note: String
+  package var rightNote: String
+  package var style: Style
+  package var titleStyle: Style
+  package var noteStyle: Style
   /// The style of the right title, if it differs from that of the left one.
   package var rightStyle: Style?
   /// Whether the inside is cleared before drawing.
@@ -24,8 +28,13 @@ package struct Frame: Hashable, Sendable {
     kind: BorderKind = .rounded, style: Style = .plain, titleStyle: Style? = nil, noteStyle: Style? = nil,
     clears: Bool = true
   ) {
-    (self.title, self.rightTitle, self.note, self.rightNote) = (title, rightTitle, note, rightNote)
-    (self.kind, self.style, self.clears) = (kind, style, clears)
+    self.title = title
+    self.rightTitle = rightTitle
+    self.note = note
+    self.rightNote = rightNote
+    self.kind = kind
+    self.style = style
+    self.clears = clears
     self.titleStyle = titleStyle ?? style
     self.noteStyle = noteStyle ?? style
   }
@@ -35,7 +44,9 @@ package struct Frame: Hashable, Sendable {
   package func draw(on canvas: inout Canvas, in rect: Rect, glyphs level: GlyphLevel) -> Rect {
     guard rect.width >= 2, rect.height >= 2 else { return Rect(x: rect.x, y: rect.y, width: 0, height: 0) }
     let border = Border(kind, level)
-    let inside = rect.inset(by: 1), right = rect.maxX - 1, bottom = rect.maxY - 1
+    let inside = rect.inset(by: 1)
+    let right = rect.maxX - 1
+    let bottom = rect.maxY - 1
     for y in [rect.y, bottom] {
       let edge = Rect(x: inside.x, y: y, width: inside.width, height: 1)
       canvas.fill(edge, with: Cell(border.horizontal, style))

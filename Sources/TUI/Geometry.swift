@@ -1,20 +1,34 @@
 /// A cell position; (0, 0) is the top left.
 package struct Point: Hashable, Sendable {
-  package var x: Int, y: Int
-  package init(_ x: Int, _ y: Int) { (self.x, self.y) = (x, y) }
+  package var x: Int
+  package var y: Int
+  package init(_ x: Int, _ y: Int) {
+    self.x = x
+    self.y = y
+  }
 }
 
 /// A size in cells, never negative.
 package struct Size: Hashable, Sendable {
-  package var width: Int, height: Int
-  package init(_ width: Int, _ height: Int) { (self.width, self.height) = (max(0, width), max(0, height)) }
+  package var width: Int
+  package var height: Int
+  package init(_ width: Int, _ height: Int) {
+    self.width = max(0, width)
+    self.height = max(0, height)
+  }
 }
 
 /// A rectangle of cells. Its sides are never negative, so that the layout of a tiny window cannot crash.
 package struct Rect: Hashable, Sendable {
-  package let x: Int, y: Int, width: Int, height: Int
+  package let x: Int
+  package let y: Int
+  package let width: Int
+  package let height: Int
   package init(x: Int, y: Int, width: Int, height: Int) {
-    (self.x, self.y, self.width, self.height) = (x, y, max(0, width), max(0, height))
+    self.x = x
+    self.y = y
+    self.width = max(0, width)
+    self.height = max(0, height)
   }
   package init(_ size: Size) { self.init(x: 0, y: 0, width: size.width, height: size.height) }
   package var maxX: Int { x + width }
@@ -27,7 +41,8 @@ package struct Rect: Hashable, Sendable {
     Rect(x: x + margin, y: y + margin, width: width - 2 * margin, height: height - 2 * margin)
   }
   package func intersection(_ other: Rect) -> Rect {
-    let left = max(x, other.x), top = max(y, other.y)
+    let left = max(x, other.x)
+    let top = max(y, other.y)
     return Rect(x: left, y: top, width: min(maxX, other.maxX) - left, height: min(maxY, other.maxY) - top)
   }
   /// Splits the rectangle below its top `rows`. Returns the top part and the rest.

@@ -66,9 +66,12 @@ package enum BorderKind: Hashable, CaseIterable, Sendable {
 
 /// The six characters of a border.
 package struct Border: Hashable, Sendable {
-  package let topLeft: Unicode.Scalar, topRight: Unicode.Scalar
-  package let bottomLeft: Unicode.Scalar, bottomRight: Unicode.Scalar
-  package let horizontal: Unicode.Scalar, vertical: Unicode.Scalar
+  package let topLeft: Unicode.Scalar
+  package let topRight: Unicode.Scalar
+  package let bottomLeft: Unicode.Scalar
+  package let bottomRight: Unicode.Scalar
+  package let horizontal: Unicode.Scalar
+  package let vertical: Unicode.Scalar
 
   package init(_ kind: BorderKind, _ level: GlyphLevel) {
     (topLeft, topRight, bottomLeft, bottomRight, horizontal, vertical) =

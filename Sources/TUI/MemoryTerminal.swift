@@ -16,7 +16,9 @@ package struct MemoryTerminal: Terminal, Sendable {
 
   /// - Parameter input: what `nextKey` returns in turn; nil stands for a timeout.
   package init(_ size: Size, capabilities: Capabilities = Capabilities(), input: [Key?] = []) {
-    (self.size, self.capabilities, self.input) = (size, capabilities, input.reversed())
+    self.size = size
+    self.capabilities = capabilities
+    self.input = input.reversed()
   }
 
   package mutating func feed(_ keys: Key?...) { input.insert(contentsOf: keys.reversed(), at: 0) }

@@ -9,7 +9,10 @@ package struct Mouse: Hashable, Sendable {
   }
   package var what: Action
   package var point: Point
-  package init(_ what: Action, _ point: Point) { (self.what, self.point) = (what, point) }
+  package init(_ what: Action, _ point: Point) {
+    self.what = what
+    self.point = point
+  }
 }
 
 extension Mouse: CustomStringConvertible {

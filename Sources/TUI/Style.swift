@@ -9,10 +9,13 @@ package struct Style: Hashable, Sendable {
     package static let underline = Attributes(rawValue: 4)
     package static let reverse = Attributes(rawValue: 8)
   }
-  package var foreground: Int16, background: Int16
+  package var foreground: Int16
+  package var background: Int16
   package var attributes: Attributes
   package init(foreground: Int16 = -1, background: Int16 = -1, attributes: Attributes = []) {
-    (self.foreground, self.background, self.attributes) = (foreground, background, attributes)
+    self.foreground = foreground
+    self.background = background
+    self.attributes = attributes
   }
   package static let plain = Style()
 }

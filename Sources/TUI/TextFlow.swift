@@ -34,7 +34,8 @@ package struct TextFlow: Hashable, Sendable {
     package var text: String
     package var emphasis: Emphasis
     package init(_ text: String, _ emphasis: Emphasis = .none) {
-      (self.text, self.emphasis) = (text, emphasis)
+      self.text = text
+      self.emphasis = emphasis
     }
   }
 
@@ -82,7 +83,8 @@ package struct TextFlow: Hashable, Sendable {
     if isPlain(paragraph), paragraph.columns <= width { return [Line(runs: [Run(paragraph)])] }
     let indent = hang(of: paragraph)
     let room = indent < width ? indent : 0  // ignore an indent that leaves no room for words
-    var result: [Line] = [], current: [Piece] = []
+    var result: [Line] = []
+    var current: [Piece] = []
     for (index, word) in words(pieces(of: paragraph)).enumerated() {
       if index == 0, word.first?.scalar == " " {  // the paragraph's own indent
         current = Array(word.prefix(width - 1))
@@ -159,7 +161,10 @@ package struct TextFlow: Hashable, Sendable {
   /// The scalars with their emphasis, but without its markers. A marker that is never closed is plain text.
   private static func pieces(of text: String) -> [Piece] {
     let scalars = Array(text.unicodeScalars)
-    var result: [Piece] = [], index = 0, strong = false, code = false
+    var result: [Piece] = []
+    var index = 0
+    var strong = false
+    var code = false
     var key = false
     func marks(_ mark: String, at index: Int) -> Bool { scalars[index...].starts(with: mark.unicodeScalars) }
     func closes(_ mark: String, after index: Int) -> Bool {

@@ -9,7 +9,8 @@ extension TraceView {
 
   /// The whole sentence for the status line, such as `n2 receives from n1: vote epoch=2.`
   package var sentence: String {
-    let name = node.map(roster.name) ?? "", peer = other.map(roster.name) ?? ""
+    let name = node.map(roster.name) ?? ""
+    let peer = other.map(roster.name) ?? ""
     return switch kind {
     case .send: "\(name) sends to \(peer): \(words)."
     case .receive: "\(name) receives from \(peer): \(words)."
@@ -57,7 +58,8 @@ extension TraceView {
   package var lossText: String? { loss.map(text) }
 
   private func text(_ reason: LossReason) -> String {
-    let from = node.map(roster.name) ?? "?", to = other.map(roster.name) ?? "?"
+    let from = node.map(roster.name) ?? "?"
+    let to = other.map(roster.name) ?? "?"
     return switch reason {
     case .chance: "the network lost it"
     case .cut: "the link \(from)>\(to) is cut"

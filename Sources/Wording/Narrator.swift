@@ -5,12 +5,17 @@ import Engine
 package struct Narrator: Sendable {
   /// An event without the labelled values of its message: what repeats itself has this in common.
   private struct Form: Hashable, Sendable {
-    let kind: TraceView.Kind, node: NodeID?, other: NodeID?, words: [String]
+    let kind: TraceView.Kind
+    let node: NodeID?
+    let other: NodeID?
+    let words: [String]
   }
   /// The labelled values of the last event of a form; whether each was one more than before, and whether it
   /// was so twice running at any time, as the round of a heartbeat is.
   private struct Last: Sendable {
-    var values: [Value], isOneMore: [Bool], isCounter: [Bool]
+    var values: [Value]
+    var isOneMore: [Bool]
+    var isCounter: [Bool]
   }
   /// How many lines of the trace were told or passed over, and the last of them.
   private var count = 0
@@ -32,7 +37,8 @@ package struct Narrator: Sendable {
   /// Passes over what has happened so far.
   package mutating func skip(to world: any World) {
     if !isContinued(in: world) {
-      (count, last) = (0, nil)
+      count = 0
+      last = nil
       // Chatter stays known in every run; the rest is worth telling again.
       known = known.filter { $0.value.isCounter.contains(true) }
     }
@@ -60,7 +66,8 @@ package struct Narrator: Sendable {
       known[form] = Last(values: values, isOneMore: no, isCounter: no)
       return true
     }
-    var new = old, isNew = false
+    var new = old
+    var isNew = false
     new.values = values
     for (index, value) in values.enumerated() {
       let isOneMore =
@@ -96,7 +103,8 @@ package struct Narrator: Sendable {
       skip(to: world)
       return []
     }
-    var sentences: [String] = [], repeated = Repeated()
+    var sentences: [String] = []
+    var repeated = Repeated()
     var sent: Sent?
     var isTyped = withoutCommand
     while count < world.traceCount {

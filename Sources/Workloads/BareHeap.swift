@@ -4,7 +4,9 @@ import Engine
 /// again when it is due.
 package enum BareHeap {
   private struct Event {
-    var time: Int64, order: UInt64, node: UInt32
+    var time: Int64
+    var order: UInt64
+    var node: UInt32
     static func < (a: Event, b: Event) -> Bool { (a.time, a.order) < (b.time, b.order) }
   }
   /// The number of events in a run.

@@ -19,7 +19,8 @@ struct PingPong: System {
       var kind: Int { 0 }
     }
     enum Timer: String, CaseIterable, NamedKinds { case none }
-    let partner: NodeID, serves: Bool
+    let partner: NodeID
+    let serves: Bool
     var count = 0
 
     mutating func start(_ io: inout Effects<Self>) {

@@ -65,7 +65,8 @@ struct ChaosVerb: ParsableCommand {
     guard let system else {
       throw ExitStatus.usage.error("name a system (netsplit systems lists them), or files with --join")
     }
-    let entry = try find(system: system), schema = entry.schema
+    let entry = try find(system: system)
+    let schema = entry.schema
     let chosen = try kinds.map { try readKinds($0) }
     let end = try until.map(readPlanEnd)
     let text = CommandText(roster: schema.roster(), schema: schema)
@@ -129,7 +130,8 @@ struct ChaosVerb: ParsableCommand {
     let total = shard.share(of: UInt64(range.count))
     var progress = ProgressLine(name: chaos.entry.schema.description.name, total: total)
     say(ChaosLine.head(job: job(chaos), seeds: range, shard: shard).text)
-    var count: UInt64 = 0, violated = 0
+    var count: UInt64 = 0
+    var violated = 0
     var shrunk: [String] = []
     let results = ParallelResults(count: total, jobs: jobs) { index in
       let seed = shard.seed(index, of: range)
@@ -179,7 +181,8 @@ struct ChaosVerb: ParsableCommand {
   /// Prints commands for a shell: they write the shrunk script into a file, repeat the run, and show it.
   private func show(_ shrinking: Shrinking?) {
     guard let shrinking else { return say("no script reproduces it, which is a bug in netsplit") }
-    let script = shrinking.script, description = shrinking.chaos.entry.schema.description
+    let script = shrinking.script
+    let description = shrinking.chaos.entry.schema.description
     let count = "\(script.commands.count) of \(shrinking.firstCount) commands"
     let file = "\(description.name)-\(shrinking.seed).script"
     let remark = script.commands.isEmpty ? ", so it fails without any faults" : ""

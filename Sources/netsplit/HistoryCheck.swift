@@ -24,7 +24,8 @@ struct HistoryCheck {
     }
     if !independent, let (split, witness) = history.withIndependentKeys {
       self.history = split
-      let call = history.calls[witness], place = call.line.map { " in line \($0)" } ?? ""
+      let call = history.calls[witness]
+      let place = call.line.map { " in line \($0)" } ?? ""
       notes.append(
         "each value is read as [key value], as with --independent, because of \(call.words)\(place)")
     }

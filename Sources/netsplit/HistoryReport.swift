@@ -4,7 +4,10 @@ import Console
 /// The result for one history, for people and for programs.
 struct HistoryReport: Encodable {
   struct Operation: Encodable {
-    let index: Int, process: String, words: String, line: Int?
+    let index: Int
+    let process: String
+    let words: String
+    let line: Int?
     /// The state of the model after the operation, if the operation is in an order.
     var state: String?
 
@@ -22,11 +25,23 @@ struct HistoryReport: Encodable {
   struct StuckLinearization: Encodable { let order: [Operation], stuck: Operation }
   struct Edge: Encodable { let from: Operation, to: Operation, kind: String, reason: String }
   struct Finding: Encodable {
-    let name: String, key: JSONValue?, sentence: String, isAllowed: Bool, calls: [Operation]
-    let linearization: StuckLinearization?, cycle: [Edge]
+    let name: String
+    let key: JSONValue?
+    let sentence: String
+    let isAllowed: Bool
+    let calls: [Operation]
+    let linearization: StuckLinearization?
+    let cycle: [Edge]
   }
-  let file: String, model: String, consistency: String, verdict: String, steps: Int, obstacle: String?
-  let assumption: String?, notes: [String], findings: [Finding]
+  let file: String
+  let model: String
+  let consistency: String
+  let verdict: String
+  let steps: Int
+  let obstacle: String?
+  let assumption: String?
+  let notes: [String]
+  let findings: [Finding]
   /// The counts of `set-full` and `bank` by name; nil for other models.
   let counts: [String: Int]?
   /// The same counts as one line, in the checker's order.
@@ -34,9 +49,14 @@ struct HistoryReport: Encodable {
 
   init(file: String, _ check: HistoryCheck, _ question: HistoryQuestion) {
     let report = check.report
-    (self.file, model, consistency) = (file, question.model, question.consistency)
-    (verdict, steps, obstacle) = (report.verdict.rawValue, report.steps, report.obstacle)
-    (assumption, notes) = (check.assumption, check.notes)
+    self.file = file
+    model = question.model
+    consistency = question.consistency
+    verdict = report.verdict.rawValue
+    steps = report.steps
+    obstacle = report.obstacle
+    assumption = check.assumption
+    notes = check.notes
     findings = report.findings.map { Finding($0, check.history) }
     let pairs = report.counts.map { ($0.name, $0.value) }
     counts = pairs.isEmpty ? nil : Dictionary(uniqueKeysWithValues: pairs)
@@ -44,7 +64,8 @@ struct HistoryReport: Encodable {
   }
 
   /// The maximum number of findings, and of steps of an order, that people see.
-  private static let mostFindings = 10, mostSteps = 8
+  private static let mostFindings = 10
+  private static let mostSteps = 8
 
   /// A line with the verdict, then the notes and the findings.
   var lines: [String] {
@@ -60,7 +81,9 @@ struct HistoryReport: Encodable {
 
 extension HistoryReport.Finding {
   init(_ finding: Finding, _ history: History) {
-    (name, sentence, isAllowed) = (finding.name, finding.sentence, finding.isAllowed)
+    name = finding.name
+    sentence = finding.sentence
+    isAllowed = finding.isAllowed
     key = finding.key.map(JSONValue.init)
     calls = finding.calls.map { HistoryReport.Operation($0, history) }
     linearization = finding.linearization.map { linearization in

@@ -92,7 +92,8 @@ struct HistoryVerb: ParsableCommand {
         text = String(decoding: try TextFile.bytes(of: file, mostBytes: Self.mostBytes), as: UTF8.self)
       } catch { throw .text(error) }
       var bounds = Bounds.usual(seconds: seconds)
-      (bounds.steps, bounds.memory) = (steps ?? .max, bytes)
+      bounds.steps = steps ?? .max
+      bounds.memory = bytes
       // The searches watch the clock themselves. The deadline covers everything else, such as parsing.
       let outcome = result(by: .now() + .seconds(seconds) + Self.gracePeriod) { [bounds, independent] in
         Result { () throws(Diagnostic) -> (Verdict, HistoryReport) in
@@ -147,7 +148,10 @@ private enum HistoryFileError: Error {
 
 /// Counts the histories for each verdict.
 private struct HistoryCount {
-  private var notOk = 0, ok = 0, unknown = 0, unread = 0
+  private var notOk = 0
+  private var ok = 0
+  private var unknown = 0
+  private var unread = 0
   private var unreadEnding: ExitStatus?
 
   mutating func add(_ verdict: Verdict) {
@@ -190,7 +194,8 @@ extension Bounds {
   static func usual(
     seconds: Int = usualSeconds, or isStopped: @escaping @Sendable () -> Bool = { false }
   ) -> Bounds {
-    let clock = ContinuousClock(), end = clock.now + .seconds(seconds)
+    let clock = ContinuousClock()
+    let end = clock.now + .seconds(seconds)
     return Bounds { isStopped() || clock.now >= end }
   }
 }

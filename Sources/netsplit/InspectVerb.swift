@@ -102,25 +102,42 @@ extension ValueType {
 private struct SchemaReport: Encodable {
   struct Item: Encodable { let name: String, type: String, sentence: String }
   struct Table: Encodable { let name: String, sentence: String, fields: [Item] }
-  let name: String, version: Int, title: String, summary: String, leftOut: String
-  let sources: [String], nodes: [String], clients: [String]
-  let parameters: [Item], requests: [Item], messages: [String], timers: [String]
+  let name: String
+  let version: Int
+  let title: String
+  let summary: String
+  let leftOut: String
+  let sources: [String]
+  let nodes: [String]
+  let clients: [String]
+  let parameters: [Item]
+  let requests: [Item]
+  let messages: [String]
+  let timers: [String]
   let faults: [String]
-  let globals: [Item], series: [Item], tables: [Table], promises: [String], survives: [String]
+  let globals: [Item]
+  let series: [Item]
+  let tables: [Table]
+  let promises: [String]
+  let survives: [String]
 
   init(_ schema: Schema) {
     let description = schema.description
-    (name, version, title, summary) = (
-      description.name, description.version, description.title, description.summary
-    )
-    (leftOut, sources, nodes) = (description.leftOut, description.sources, description.nodes)
+    name = description.name
+    version = description.version
+    title = description.title
+    summary = description.summary
+    leftOut = description.leftOut
+    sources = description.sources
+    nodes = description.nodes
     clients = description.clients.map(\.name)
     parameters = schema.parameters.map { Item(name: $0.name, type: $0.range, sentence: $0.sentence) }
     requests = schema.requests.map { Item(name: $0.kind, type: $0.text, sentence: $0.sentence) }
     messages = schema.messageKinds
     timers = schema.timers
     faults = schema.ownFaults
-    (promises, survives) = (schema.guarantees.sentences, schema.guarantees.survives.map(\.rawValue))
+    promises = schema.guarantees.sentences
+    survives = schema.guarantees.survives.map(\.rawValue)
     globals = schema.globals.map { Item(name: $0.name, type: $0.type.word, sentence: $0.sentence) }
     series = schema.series.map { Item(name: $0.name, type: $0.chart, sentence: $0.sentence) }
     tables = schema.tables.map { table in

@@ -22,18 +22,34 @@ struct LessonsVerb: ParsableCommand {
   @Flag(help: "Print JSON.") var json = false
 
   struct Row: Encodable {
-    let id: String?, path: String, chapter: Int?, chapterTitle: String?, minutes: Int?, title: String?
-    let concepts: [String], needs: [String], isOnTrack: Bool, lang: String?, translations: [String],
-      isOwn: Bool, problem: String?
+    let id: String?
+    let path: String
+    let chapter: Int?
+    let chapterTitle: String?
+    let minutes: Int?
+    let title: String?
+    let concepts: [String]
+    let needs: [String]
+    let isOnTrack: Bool
+    let lang: String?
+    let translations: [String]
+    let isOwn: Bool
+    let problem: String?
 
     init(_ entry: LessonShelf.Entry) {
-      (id, path, title) = (entry.header?.id, entry.path, entry.header?.title)
-      (chapter, chapterTitle) = (entry.header?.chapter, entry.chapterTitle)
-      (minutes, needs) = (entry.header?.minutes, entry.header?.needs ?? [])
+      id = entry.header?.id
+      path = entry.path
+      title = entry.header?.title
+      chapter = entry.header?.chapter
+      chapterTitle = entry.chapterTitle
+      minutes = entry.header?.minutes
+      needs = entry.header?.needs ?? []
       concepts = entry.header?.concepts ?? []
-      (lang, translations) = (entry.header?.lang, entry.translations.map(\.lang))
+      lang = entry.header?.lang
+      translations = entry.translations.map(\.lang)
       isOnTrack = entry.header.map { FastTrack.ids.contains($0.id) } ?? false
-      (isOwn, problem) = (entry.isOwn, entry.problem)
+      isOwn = entry.isOwn
+      problem = entry.problem
     }
   }
 
@@ -58,7 +74,8 @@ struct LessonsVerb: ParsableCommand {
       return
     }
     let all = (track ? shelf.fastTrack : shelf.entries).map(Row.init)
-    let text = words.joined(separator: " "), meanings = Glossary.entries(for: text)
+    let text = words.joined(separator: " ")
+    let meanings = Glossary.entries(for: text)
     let rows = all.filter { row in
       Glossary.isMentioned(text, in: [row.id, row.title].compactMap(\.self) + row.concepts)
         || meanings.contains { $0.lesson == row.id }

@@ -51,7 +51,8 @@ struct SystemCopy {
 
   init(name: String, checkout: String) throws(NewSystemError) {
     guard name.count <= 40, name.wholeMatch(of: #/[a-z]+(-[a-z]+)*/#) != nil else { throw .badName(name) }
-    (self.name, self.checkout) = (name, checkout)
+    self.name = name
+    self.checkout = checkout
     type = name.split(separator: "-").map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
   }
 
@@ -76,7 +77,8 @@ struct SystemCopy {
   /// Writes all files, or none if one of them exists already.
   /// - Returns: the paths of the new files.
   func write() throws(NewSystemError) -> [String] {
-    let system = try read(Self.modelPath), tests = try read(Self.modelTests)
+    let system = try read(Self.modelPath)
+    let tests = try read(Self.modelTests)
     let catalog = try catalogWithLine()
     try checkThatTheNameIsFree()
     let lesson = LessonSkeleton(id: name, system: Self.model, chapter: Self.chapter.number)

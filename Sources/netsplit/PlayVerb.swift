@@ -23,7 +23,8 @@ struct PlayVerb: ParsableCommand {
   @OptionGroup var screen: ScreenOptions
 
   func run() throws {
-    let entry = try find(system: system), description = entry.schema.description
+    let entry = try find(system: system)
+    let description = entry.schema.description
     guard faults == nil || script == nil else {
       throw ExitStatus.usage.error("--faults and --script can't be combined")
     }

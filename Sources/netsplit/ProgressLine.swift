@@ -4,7 +4,8 @@ import Glibc
 /// Shows the progress of a long verb on standard error. On a terminal it updates one line. Elsewhere it
 /// prints a new line every 10 s.
 struct ProgressLine {
-  private let name: String, total: UInt64
+  private let name: String
+  private let total: UInt64
   private let isTerminal = isatty(STDERR_FILENO) == 1
   private let clock = ContinuousClock()
   private let start: ContinuousClock.Instant
@@ -12,7 +13,8 @@ struct ProgressLine {
   private var isShown = false
 
   init(name: String, total: UInt64) {
-    (self.name, self.total) = (name, total)
+    self.name = name
+    self.total = total
     start = clock.now
     next = start + (isTerminal ? .milliseconds(200) : .seconds(10))
   }

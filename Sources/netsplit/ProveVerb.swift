@@ -19,17 +19,29 @@ struct ProveVerb: ParsableCommand {
 
   struct Report: Encodable {
     struct Claim: Encodable {
-      let line: Int, subject: String, label: String?, holds: Bool, sentence: String
+      let line: Int
+      let subject: String
+      let label: String?
+      let holds: Bool
+      let sentence: String
       /// Commands that reach a goal, and the seed of their plan: the shortest that were found, or some that
       /// reach a goal that is marked as impossible.
-      let seed: UInt64?, script: [String]?
+      let seed: UInt64?
+      let script: [String]?
       init(_ finding: Proof.Finding) {
-        (line, subject, label) = (finding.line, finding.subject, finding.label)
-        (holds, sentence) = (finding.holds, finding.sentence)
-        (seed, script) = (finding.counterexample?.seed, finding.counterexample?.lines)
+        line = finding.line
+        subject = finding.subject
+        label = finding.label
+        holds = finding.holds
+        sentence = finding.sentence
+        seed = finding.counterexample?.seed
+        script = finding.counterexample?.lines
       }
     }
-    let file: String, lesson: String, holds: Bool, claims: [Claim]
+    let file: String
+    let lesson: String
+    let holds: Bool
+    let claims: [Claim]
   }
 
   func run() throws {

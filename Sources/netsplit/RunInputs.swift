@@ -9,7 +9,8 @@ func readSetting(_ setting: String, _ text: CommandText) throws -> Command {
     throw ExitStatus.usage.error(
       "--set \(quotedForMessage(setting)): expected name=value, such as rule=majority")
   }
-  let name = setting[..<equals], value = setting[setting.index(after: equals)...]
+  let name = setting[..<equals]
+  let value = setting[setting.index(after: equals)...]
   do {
     return try text.parse("set \(name) \(value)")
   } catch { throw ExitStatus.usage.error("--set \(quotedForMessage(setting)): \(error.message)") }

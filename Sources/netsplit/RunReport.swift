@@ -10,10 +10,20 @@ struct RunReport: Encodable {
     let reason: String
   }
 
-  let system: String, version: Int, seed: UInt64, endMicroseconds: Int64, events: Int
-  let sent: Int, received: Int, lost: Int, inFlight: Int
-  let operations: [String: Int], lostAcknowledged: Int, staleReads: Int
-  let violations: [String], digest: String
+  let system: String
+  let version: Int
+  let seed: UInt64
+  let endMicroseconds: Int64
+  let events: Int
+  let sent: Int
+  let received: Int
+  let lost: Int
+  let inFlight: Int
+  let operations: [String: Int]
+  let lostAcknowledged: Int
+  let staleReads: Int
+  let violations: [String]
+  let digest: String
   /// The system's own metrics at the end of the run, by name.
   let metrics: [String: JSONValue]
   let ignoredCommands: [Ignored]

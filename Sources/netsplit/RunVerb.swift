@@ -28,7 +28,8 @@ struct RunVerb: ParsableCommand {
   @Flag(help: "Print JSON.") var json = false
 
   func run() throws {
-    let entry = try find(system: system), schema = entry.schema
+    let entry = try find(system: system)
+    let schema = entry.schema
     let set = try settings.map { try readSetting($0, CommandText(roster: schema.roster(), schema: schema)) }
     let text = CommandText(roster: schema.roster(with: set), schema: schema)
     let world: any World

@@ -12,14 +12,22 @@ struct StatsVerb: ParsableCommand {
   @Flag(help: "Print JSON.") var json = false
 
   struct Row: Encodable {
-    let lesson: String, question: String, isReview: Bool, option: Int, isRight: Bool
-    let guess: Int, thinkSo: Int, certain: Int
+    let lesson: String
+    let question: String
+    let isReview: Bool
+    let option: Int
+    let isRight: Bool
+    let guess: Int
+    let thinkSo: Int
+    let certain: Int
     let unrated: Int
   }
   struct Report: Encodable {
     struct Level: Encodable { let sure: Int, right: Int, answers: Int }
     struct Hints: Encodable { let lesson: String, count: Int }
-    let options: [Row], calibration: [Level], hints: [Hints]
+    let options: [Row]
+    let calibration: [Level]
+    let hints: [Hints]
   }
 
   func run() throws {

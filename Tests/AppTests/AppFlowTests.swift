@@ -86,7 +86,8 @@ import Testing
     _ seed: UInt64
   ) throws {
     let home = Home()
-    var app = home.app(), random = Splitmix(seed)
+    var app = home.app()
+    var random = Splitmix(seed)
     var size = Size(80, 24)
     for (index, key) in Self.keys(2000, &random).enumerated() {
       if case .resize(let now) = key {

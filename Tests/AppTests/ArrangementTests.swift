@@ -22,7 +22,8 @@ import Wording
     let names = ["users"] + (1...8).map { "web\($0)" } + ["db1", "db2"]
     let members = Members(shape: .tiers, Roster(nodes: names, clients: []))
     let cards = Arrangement(members, in: Rect(x: 2, y: 1, width: 76, height: height)).cards
-    let web = (1...8).compactMap { cards[$0]?.x }, databases = [9, 10].compactMap { cards[$0]?.x }
+    let web = (1...8).compactMap { cards[$0]?.x }
+    let databases = [9, 10].compactMap { cards[$0]?.x }
     #expect(cards.count == 11 && cards[0]?.x ?? 99 < web.min() ?? 0, "\(cards)")
     #expect(web.max() ?? 99 < databases.min() ?? 0, "\(cards)")
   }
@@ -172,8 +173,8 @@ import Wording
   func `the cluster of every lesson keeps its places, however many rows a page leaves it`() throws {
     let app = AppFlowTests.Home().app()
     for (id, _) in app.course {
-      let scenario = try app.shelf.lesson(id).scenario,
-        members = Members(scenario.system.make(scenario.setup))
+      let scenario = try app.shelf.lesson(id).scenario
+      let members = Members(scenario.system.make(scenario.setup))
       let usual = Arrangement(members, in: Rect(x: 2, y: 2, width: 76, height: Arrangement.usualHeight))
       for height in 6...11 where !usual.isCrowd {
         let room = Rect(x: 2, y: 2, width: 76, height: height)

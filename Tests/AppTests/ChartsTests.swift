@@ -22,7 +22,8 @@ import Wording
     var play = Play(session)
     play.size = size
     let names = card.clients.map(\.name)
-    let client = try #require(names.first), other = try #require(names.last)
+    let client = try #require(names.first)
+    let other = try #require(names.last)
     for line in [
       "seek 300ms", "op \(client) write cart book", "seek 600ms", "op \(other) read cart", "seek 1s",
       "partition n1 \(client) | n2 n3", "op \(client) write cart pen", "seek 1500ms", "heal", "seek 2500ms",
@@ -168,7 +169,8 @@ import Wording
     _ = play.run(line: "seek 30s")
     _ = play.run(line: "view charts")
     var pane = play[ChartsPanel.self].pane(play, theme)
-    (pane.own, pane.cursor) = (own(seconds: 30), cursor)
+    pane.own = own(seconds: 30)
+    pane.cursor = cursor
     var canvas = Canvas(Size(rect.maxX, rect.maxY))
     pane.draw(on: &canvas, in: rect)
     return canvas

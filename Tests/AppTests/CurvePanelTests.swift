@@ -26,7 +26,8 @@ import Testing
 
   @Test(.long)
   func `each run is a point with its name and number, higher where the number is larger`() throws {
-    let play = try Self.shops(), rows = try Self.panel(play)
+    let play = try Self.shops()
+    let rows = try Self.panel(play)
     func row(_ name: String) throws -> Int {
       try #require(rows.firstIndex { $0.contains("\(name) ") }, "\(rows)")
     }

@@ -59,7 +59,8 @@ import Testing
     guard let page = play.lesson?.page, play.lesson?.stage == .done, page.task != .read else { return }
     #expect(play[LessonPanel.self].lastOffset(in: play) == 0, "\(path):\n\(Golden.text(play.drawn()))")
     if case .question = page.task { return }
-    let rows = play.layout[.diagram]?.height ?? 8, earlier = before.layout[.diagram]?.height ?? 0
+    let rows = play.layout[.diagram]?.height ?? 8
+    let earlier = before.layout[.diagram]?.height ?? 0
     #expect(rows >= min(earlier, 8), "\(path): \(rows) rows\n\(Golden.text(play.drawn()))")
   }
 }

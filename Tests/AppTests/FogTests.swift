@@ -72,7 +72,8 @@ import Wording
   }
 
   static func compare(_ a: Play, _ b: Play, _ size: Size, _ what: String) {
-    let one = screen(a, size), other = screen(b, size)
+    let one = screen(a, size)
+    let other = screen(b, size)
     guard one != other else { return }
     let rows = zip(one.rows, other.rows).filter { $0 != $1 }.prefix(3).map { "- \($0)\n+ \($1)" }
     Issue.record("\(what) at \(size.width)x\(size.height):\n\(rows.joined(separator: "\n"))")
@@ -93,7 +94,8 @@ import Wording
       for key in keys {
         var quiet = quietStart
         var busy = busyStart
-        (quiet.focus, busy.focus) = (panel, panel)
+        quiet.focus = panel
+        busy.focus = panel
         for _ in 0..<2 {
           _ = quiet.update(key)
           _ = busy.update(key)

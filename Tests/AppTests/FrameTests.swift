@@ -16,7 +16,8 @@ import Testing
     _ seed: UInt64, _ size: Size
   ) throws {
     let home = AppFlowTests.Home()
-    var app = home.app(), random = Splitmix(seed)
+    var app = home.app()
+    var random = Splitmix(seed)
     app.see(size)
     try app.open(system: "heartbeat-failover", seed: seed)
     for key in AppFlowTests.keys(300, &random) {
@@ -39,7 +40,8 @@ import Testing
     app.see(Self.size)
     try app.open(system: "heartbeat-failover")
     _ = app.update(.character(" "))
-    var titles: Set<String> = [], moves: Set<[String]> = []
+    var titles: Set<String> = []
+    var moves: Set<[String]> = []
     for _ in 0..<60 {
       app.tick(.milliseconds(33))
       let rows = app.frame(Self.size).rows

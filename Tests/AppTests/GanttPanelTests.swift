@@ -28,7 +28,8 @@ import Testing
     throws
   {
     let rows = try Self.rows(Self.play())
-    let first = try Self.row(of: "w1", in: rows), slow = try Self.row(of: "w3", in: rows)
+    let first = try Self.row(of: "w1", in: rows)
+    let slow = try Self.row(of: "w3", in: rows)
     #expect(first.contains("m1███") && first.contains("m7███"), "\(first)")
     #expect(slow.contains("m3░░░░░░░░░░░░░░░░"), "\(slow)")
     #expect(try Self.row(of: "w5×", in: rows).contains("m5×××"), "\(rows)")

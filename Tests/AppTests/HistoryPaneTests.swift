@@ -37,7 +37,8 @@ import Wording
   }
 
   @Test func aHistoryWithoutAnOrderSaysWhyAndWhereItGetsStuck() throws {
-    let session = try session(until: 6), world = session.world
+    let session = try session(until: 6)
+    let world = session.world
     var checks = HistoryChecks()
     checks.follow(session)
     try Golden.look(at: "history-broken", sizes: [Size(78, 12), Size(40, 9)]) {
@@ -70,7 +71,8 @@ import Wording
       _ = play.run(line: "op \(client) \(number % 3 == 0 ? "read cart" : "write cart book\(number)")")
       play.session.advance(by: .milliseconds(100))
     }
-    var session = play.session, checks = HistoryChecks()
+    var session = play.session
+    var checks = HistoryChecks()
     func reads(_ act: () -> Void) -> Int {
       let before = watch.reads
       act()

@@ -12,7 +12,8 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
   /// The file below `lessons`, without `.lesson.md`.
   let path: String
   /// The step, and the run that it plays, begins or compares: that of a goal is its solution.
-  let step: String, run: String
+  let step: String
+  let run: String
   /// A time as it is typed.
   let time: String
 

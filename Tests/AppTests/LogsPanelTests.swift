@@ -83,7 +83,8 @@ import Testing
   }
 
   @Test func `an entry has the colour of its term`() throws {
-    let canvas = try Self.panel(Self.parted(Size(80, 24))), theme = Theme()
+    let canvas = try Self.panel(Self.parted(Size(80, 24)))
+    let theme = Theme()
     let row = try #require(canvas.rows.firstIndex { $0.contains("≠2") })
     let text = canvas.rows[row].unicodeScalars.map(String.init)
     for term in [1, 2] {
@@ -124,7 +125,8 @@ import Testing
     var play = try Self.parted(Size(80, 24))
     #expect(play.layout[.diagram] == nil && play.layout[.logs] != nil)
     play.size = Size(100, 30)
-    let cluster = try #require(play.layout[.diagram]), logs = try #require(play.layout[.logs])
+    let cluster = try #require(play.layout[.diagram])
+    let logs = try #require(play.layout[.logs])
     #expect(logs.y == cluster.maxY && logs.width == cluster.width)
     play.size = Size(80, 24)
     #expect(play.layout[.diagram] == nil && play.focus == .logs)

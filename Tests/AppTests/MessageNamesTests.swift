@@ -30,7 +30,8 @@ import Testing
 
   @Test func `its number stands behind a sign, and what it carries is written as in the list`() throws {
     var (play, message) = try Self.scene()
-    let name = play.text.print(message.name), numbered = "chat#\(message.name.number)"
+    let name = play.text.print(message.name)
+    let numbered = "chat#\(message.name.number)"
     #expect(name.hasSuffix(" " + numbered))
     _ = play.run(line: "select message")
     #expect(

@@ -69,7 +69,8 @@ import Wording
   @Test func `a message that flies, is held, clogged, damaged or will be lost`() {
     func pane(_ change: (inout Scene) -> Void) -> any Pane {
       var scene = Scenes.election
-      (scene.flights, scene.losses) = ([], [])
+      scene.flights = []
+      scene.losses = []
       change(&scene)
       return DiagramPane(scene, theme: Self.theme)
     }

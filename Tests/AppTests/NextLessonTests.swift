@@ -30,7 +30,8 @@ import Testing
   @Test func `when all later lessons are done Enter opens the first that is still open`() throws {
     var app = AppFlowTests.Home().app()
     // The lessons of new systems stand behind the one that ends the course.
-    let ids = app.course.map(\.id), end = try #require(ids.firstIndex(of: FinalReview.lastLesson))
+    let ids = app.course.map(\.id)
+    let end = try #require(ids.firstIndex(of: FinalReview.lastLesson))
     for id in ids[end...] { app.keep([.finish(id)]) }
     try app.open(lesson: ids[end - 1])
     #expect(app.play?.following?.request == .openLesson("what-is-a-distributed-system", step: nil))

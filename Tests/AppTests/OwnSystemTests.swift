@@ -89,7 +89,8 @@ import Testing
     run("note \(words)", &app)
     let goals = try #require(app.play?.lesson?.goalCount(stretch: false))
     #expect(app.play?.lesson?.stage == .done && goals.reached == goals.total)
-    let path = home.files.recordings + "/given", digest = app.play?.world.digest
+    let path = home.files.recordings + "/given"
+    let digest = app.play?.world.digest
     run("save-run \(path)", &app)
     let recording = try home.files.read(path, systems: app.shelf.systems).recording
     app.replay(try #require(recording.runs.last), of: recording)

@@ -21,7 +21,8 @@ import Testing
     return play
   }
   private static func history(_ play: Play) throws -> (canvas: Canvas, rect: Rect, rows: [String]) {
-    let canvas = play.drawn(), rect = try #require(play.layout[.history])
+    let canvas = play.drawn()
+    let rect = try #require(play.layout[.history])
     let rows = canvas.rows[rect.y..<rect.maxY].map { row in
       String(String.UnicodeScalarView(row.unicodeScalars.dropFirst(rect.x).prefix(rect.width)))
     }
@@ -96,7 +97,8 @@ import Testing
   func `the cursor of the charts changes no height`(_ level: GlyphLevel) throws {
     var play = try Play.free("queue-server", seed: 3, Size(140, 40))
     for line in ["seek 42s", "view charts"] { _ = play.run(line: line) }
-    let theme = Theme(.dark, glyphs: level), rect = try #require(play.layout[.chart])
+    let theme = Theme(.dark, glyphs: level)
+    let rect = try #require(play.layout[.chart])
     // What a frame has no time for is read first.
     while play.isReading { play.followPanels() }
     let before = play.drawn(theme)
@@ -116,7 +118,8 @@ import Testing
     for line in ["seek 1s", "op west write cart 1", "op east write cart 2", "seek 1010ms", "view charts"] {
       _ = play.run(line: line)
     }
-    let count = play.world.flights.count, rows = play.drawn().rows
+    let count = play.world.flights.count
+    let rows = play.drawn().rows
     #expect(count > 0 && rows.contains { $0.contains(" \(count) in flight ") }, "\(count)")
     let chart = try #require(play.layout[.chart])
     let text = rows[chart.y..<chart.maxY].map { row in
@@ -196,7 +199,8 @@ import Testing
     var play = try Play.free("heartbeat-failover", Size(140, 40))
     _ = play.run(line: "seek 1s")
     _ = play.update(try #require(Key(key)))
-    let canvas = play.drawn(), theme = Theme()
+    let canvas = play.drawn()
+    let theme = Theme()
     let tape = try #require(play.layout[.timeline])
     for x in tape.x..<tape.maxX { #expect(canvas[Point(x, tape.y)].style == theme.palette.behind) }
     let footer = try #require(canvas.rows.last)
@@ -205,11 +209,13 @@ import Testing
 
   @Test func `a wrong line at the prompt covers the tape by a box, not by half`() throws {
     var play = try Play.free("heartbeat-failover", Size(100, 30))
-    let before = play.drawn(), tape = try #require(play.layout[.timeline])
+    let before = play.drawn()
+    let tape = try #require(play.layout[.timeline])
     _ = play.update(.character(":"))
     for scalar in "crash n9".unicodeScalars { _ = play.update(.character(scalar)) }
     _ = play.update(.enter)
-    let canvas = play.drawn(), status = try #require(play.layout[.status])
+    let canvas = play.drawn()
+    let status = try #require(play.layout[.status])
     #expect(canvas.rows[status.y].hasPrefix(" :crash n9"))
     let place = try #require(canvas.rows[status.y - 1].unicodeScalars.firstIndex(of: "▼"))
     let column = canvas.rows[status.y - 1].unicodeScalars.distance(
@@ -233,7 +239,8 @@ import Testing
           roster: Roster(nodes: names))))
     play.size = size
     _ = play.run(line: "seek 1s")
-    let rect = try #require(play.layout[.events]), rows = play.drawn().rows[rect.y..<rect.maxY]
+    let rect = try #require(play.layout[.events])
+    let rows = play.drawn().rows[rect.y..<rect.maxY]
     let arrows = rows.filter { $0.contains("→") }
     #expect(!arrows.isEmpty)
     for row in arrows {
@@ -255,11 +262,15 @@ import Testing
       return
     }
     #expect(choice.title.contains("stopped at 12 of 40"), "\(choice.title)")
-    var groups: [String] = [], sizes: [Int] = []
+    var groups: [String] = []
+    var sizes: [Int] = []
     for row in choice.rows {
       let promise = row.detail.split(separator: " (").first.map(String.init) ?? ""
       let size = try #require(row.title.split(separator: " ").dropFirst(2).first.flatMap { Int($0) })
-      if groups.last != promise { (groups, sizes) = (groups + [promise], []) }
+      if groups.last != promise {
+        groups = groups + [promise]
+        sizes = []
+      }
       #expect(size >= sizes.last ?? 0, "\(choice.rows.map(\.title))")
       sizes.append(size)
     }

@@ -65,7 +65,8 @@ import Testing
   /// A sweep takes all lessons. The digests of all systems are compared in every run.
   @Test(.long, arguments: ids.enumerated().filter { isSweep || $0.offset % 10 == 0 }.map(\.element))
   func `the same lines say the same`(_ id: String) throws {
-    let learner = try Self.learner(Home(), id), again = try Self.learner(Home(), id)
+    let learner = try Self.learner(Home(), id)
+    let again = try Self.learner(Home(), id)
     #expect(learner.takeLesson())
     for line in learner.typed { again.type(line) }
     #expect(again.transcript == learner.transcript)

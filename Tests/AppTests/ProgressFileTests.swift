@@ -36,8 +36,10 @@ import Testing
 
   @Test func twoProgramsInTurnsLoseNothingOfEachOther() throws {
     let folder = try Folder()
-    let one = ProgressFile(folder.file.path), two = ProgressFile(folder.file.path)
-    var first = one.read().progress, second = two.read().progress
+    let one = ProgressFile(folder.file.path)
+    let two = ProgressFile(folder.file.path)
+    var first = one.read().progress
+    var second = two.read().progress
     for step in 1...20 {
       first = one.apply([.reach(step: "s\(step)", lesson: "a")], known: first).progress
       second = two.apply([.finish("b\(step)")], known: second).progress
@@ -138,7 +140,8 @@ import Testing
 
   @Test func twoAppsAtOnceKeepEachOthersLessonsAndAnswers() throws {
     let home = AppFlowTests.Home()
-    var one = home.app(), two = home.app()
+    var one = home.app()
+    var two = home.app()
     try one.open(lesson: "what-is-a-distributed-system", step: "predict")
     try two.open(lesson: "split-brain", step: "predict")
     for key in [Key.character("2"), .right, .right, .right] {

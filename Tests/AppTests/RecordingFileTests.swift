@@ -58,7 +58,8 @@ import Testing
     let path = try #require(home.files.entries().first).path
 
     // The second program has read the file, and waits in the middle of playing it.
-    let watch = Watch(), system = try Catalog.netsplit.entry(named: "heartbeat-failover")
+    let watch = Watch()
+    let system = try Catalog.netsplit.entry(named: "heartbeat-failover")
     var second = home.app(systems: Catalog([WatchedWorld.entry(system, watch)]))
     second.longestWait = .zero
     watch.shut()
@@ -100,7 +101,8 @@ import Testing
   }
 
   @Test func `a pipe is read neither as a recording, nor as progress, nor as settings`() throws {
-    let home = AppFlowTests.Home(), files = home.files
+    let home = AppFlowTests.Home()
+    let files = home.files
     for path in [files.recordings + "/a.netsplit", files.progress, files.configuration] {
       try FileManager.default.createDirectory(
         at: URL(filePath: path).deletingLastPathComponent(), withIntermediateDirectories: true)

@@ -45,7 +45,8 @@ import Testing
 
   @Test func `Enter goes to the end of the replay first, and then on to the goal about both runs`() throws {
     var play = try Self.atContrast()
-    let end = play.lesson?.runEnd, place = play.lesson?.pageIndex
+    let end = play.lesson?.runEnd
+    let place = play.lesson?.pageIndex
     play.tick(.milliseconds(200))
     #expect(play.footer.contains { $0 == ("enter", "next") })
     _ = play.update(.enter)

@@ -141,7 +141,8 @@ import Testing
         var app = opened
         app.see(size)
         try Self.press(keys, &app)
-        let canvas = app.frame(size), review = Self.review(in: app)
+        let canvas = app.frame(size)
+        let review = Self.review(in: app)
         #expect(canvas.size == size)
         if let cursor = canvas.cursor { #expect(Rect(size).contains(cursor), "\(keys) at \(size)") }
         try Self.press("q", &app)
@@ -161,8 +162,10 @@ import Testing
   @Test(.long, arguments: 1...UInt64(isSweep ? 4 : 1))
   func anyKeysLeaveEveryAnswerInTheFileAndTrapNowhere(_ seed: UInt64) throws {
     let home = try Self.home()
-    var app = home.app(), random = Splitmix(seed)
-    var size = Size(80, 24), count = 0
+    var app = home.app()
+    var random = Splitmix(seed)
+    var size = Size(80, 24)
+    var count = 0
     let keys: [Key] = [
       .enter, .enter, .enter, .up, .down, .pageUp, .pageDown, .escape, .character("L"), .home, .f(12), .tab,
       .character("é"), .control("l"), .character(":"), .character("1"), .character("2"), .character("3"),

@@ -124,7 +124,8 @@ import Testing
     for line in ["seek 40ms", "op west write cart book", "seek 260ms"] { _ = play.run(line: line) }
     let tape = try #require(play.layout[.timeline])
     let row = Array(play.drawn().rows[tape.maxY - 2].unicodeScalars)
-    let (write, now) = (row.firstIndex(of: "w"), row.firstIndex(of: "▲"))
+    let write = row.firstIndex(of: "w")
+    let now = row.firstIndex(of: "▲")
     #expect(write.map { (14...18).contains($0) } == true && now == 97, "\(row)")
     #expect(play.drawn().rows[tape.maxY - 2].contains("100ms"))
     _ = play.run(line: "seek 2s")

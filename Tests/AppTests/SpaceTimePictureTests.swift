@@ -46,7 +46,8 @@ import Wording
     for isTurned in [false, true] {
       var play = try Self.parted(nodes, size)
       if isTurned { _ = play.run(line: "view space-time turned") }
-      let scale = try Self.scale(play), canvas = play.drawn()
+      let scale = try Self.scale(play)
+      let canvas = play.drawn()
       var losses = 0
       for x in scale.room.x..<scale.room.maxX {
         for y in scale.room.y..<scale.room.maxY where canvas[Point(x, y)].scalar == "×" {
@@ -122,7 +123,8 @@ import Wording
     }
     var seen: Set<Character> = []
     func sign(_ event: TraceEvent) throws -> Character {
-      let node = try #require(event.node), other = try #require(vectors[event.index])
+      let node = try #require(event.node)
+      let other = try #require(vectors[event.index])
       let mine = try #require(chosen.node)
       if other[mine.index] >= own[mine.index] { return "►" }
       return own[node.index] >= other[node.index] ? "■" : "○"
@@ -160,7 +162,8 @@ import Wording
       for event in events.suffix(8) {
         // The picture is held at the start.
         var pane = play[SpaceTimePanel.self].pane(play, Theme())
-        (pane.selected, pane.wish.anchor) = (event.index, .zero)
+        pane.selected = event.index
+        pane.wish.anchor = .zero
         seen.formUnion(try Self.checkSigns(pane, rect, "\(system), \(event) on the right"))
       }
       #expect(seen.isSuperset(of: ["►", "■"]), "\(system) \(seen)")
@@ -174,8 +177,10 @@ import Wording
       play.selection = .node(NodeID(node))
       play[SpaceTimePanel.self].selected = nil
       try SpaceTimeTests.press("left left", &play)
-      let pane = play[SpaceTimePanel.self].pane(play, Theme()), event = try #require(pane.chosen)
-      let room = pane.places(in: rect).room, scale = pane.scale(in: room)
+      let pane = play[SpaceTimePanel.self].pane(play, Theme())
+      let event = try #require(pane.chosen)
+      let room = pane.places(in: rect).room
+      let scale = pane.scale(in: room)
       #expect(scale.step == 2, "else this shows nothing")
       var canvas = Canvas(Size(80, 8))
       pane.draw(on: &canvas, in: rect)
@@ -237,7 +242,9 @@ import Wording
   @Test func `events have the colours of the cluster: of the epoch that their node is in`() throws {
     let play = try Self.play(
       "heartbeat-failover", nodes: 3, Size(140, 40), ["seek 1s", "isolate n1", "seek +3s"])
-    let scale = try Self.scale(play), canvas = play.drawn(), scene = Scene(play.world)
+    let scale = try Self.scale(play)
+    let canvas = play.drawn()
+    let scene = Scene(play.world)
     var colours: Set<Style> = []
     for (lane, id) in scale.lanes.enumerated() where !play.roster.isClient(id) {
       let style = Theme().palette.identity(scene.identity(id))
@@ -261,7 +268,8 @@ import Wording
 
   @Test func `in fog a node's messages are seen as far as it knows them`() throws {
     var play = try Self.play("gossip-trio", nodes: 3, Size(140, 40), ["seek 8s", "node-view n1"])
-    let pane = play[SpaceTimePanel.self].pane(play, Theme()), scale = try Self.scale(play)
+    let pane = play[SpaceTimePanel.self].pane(play, Theme())
+    let scale = try Self.scale(play)
     let own = (0..<play.world.traceCount).map { play.world.traceEvent($0) }
       .filter { $0.node == NodeID(0) && scale.shows($0.time) }
     let text = try Self.rows(play).joined(separator: "\n")
@@ -302,10 +310,12 @@ import Wording
     let asked = play[SpaceTimePanel.self].pane(play, Theme()).asked
     let names = try #require(play.lesson?.layout.events)
     #expect(!names.isEmpty && asked.compactMap { $0 }.count == names.count)
-    let scale = try Self.scale(play), canvas = play.drawn()
+    let scale = try Self.scale(play)
+    let canvas = play.drawn()
     #expect(!scale.isVertical && scale.shows(play.world.now))
     for (index, event) in asked.enumerated() {
-      let event = try #require(event), letter = Unicode.Scalar(97 + UInt8(index))
+      let event = try #require(event)
+      let letter = Unicode.Scalar(97 + UInt8(index))
       let node = try #require(event.node)
       let place = scale.cell(event.time, try #require(scale.lane(of: node)))
       // Signs at one place stand side by side.

@@ -83,7 +83,8 @@ import Workloads
   /// The stamp beside the last event of a node that has this Lamport time, in the rows above and below it.
   private static func isStamped(_ number: Int, at node: Int, _ play: Play) throws -> Bool {
     let inside = try #require(play.layout[.spaceTime]).inset(by: 1)
-    let pane = play[SpaceTimePanel.self].pane(play, Theme()), canvas = play.drawn()
+    let pane = play[SpaceTimePanel.self].pane(play, Theme())
+    let canvas = play.drawn()
     let scale = pane.scale(
       in: Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height))
     let events = (0..<play.world.traceCount).map { play.world.traceEvent($0) }
@@ -163,8 +164,10 @@ import Workloads
     for a in stamps.indices {
       let cones = causality.cones(of: stamps[a].event.index)
       for b in stamps.indices where stamps[a].event != stamps[b].event {
-        let (x, y) = (stamps[a].vector, stamps[b].vector)
-        let isBefore = zip(x, y).allSatisfy { $0.0 <= $0.1 }, isAfter = zip(x, y).allSatisfy { $0.0 >= $0.1 }
+        let x = stamps[a].vector
+        let y = stamps[b].vector
+        let isBefore = zip(x, y).allSatisfy { $0.0 <= $0.1 }
+        let isAfter = zip(x, y).allSatisfy { $0.0 >= $0.1 }
         let truth: CausalOrder = isBefore ? .before : isAfter ? .after : .concurrent
         let index = stamps[b].event.index
         let found: CausalOrder =
@@ -385,7 +388,8 @@ import Workloads
   @Test func `a line of the trace without words is about the same as with them`() throws {
     let world = try Self.scene(Size(80, 24)).world
     for index in 0..<world.traceCount {
-      let event = world.traceEvent(index), line = world.traceLine(index)
+      let event = world.traceEvent(index)
+      let line = world.traceLine(index)
       #expect(event.kind == line.kind && event.time == line.time && event.lamport == line.lamport)
       #expect(event.node == line.node && event.other == line.other && event.message == line.message)
     }

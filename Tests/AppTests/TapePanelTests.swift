@@ -53,7 +53,8 @@ import Testing
     for line in ["op producer send ana 20", "op producer send ana 30", "seek 250ms", "view tape records"] {
       _ = play.run(line: line)
     }
-    let rows = try Self.panel(play, .tape), text = rows.joined(separator: "\n")
+    let rows = try Self.panel(play, .tape)
+    let text = rows.joined(separator: "\n")
     #expect(text.contains("HW") && text.contains("offset") && !text.contains("…"), "\(rows)")
   }
 
@@ -61,8 +62,8 @@ import Testing
     var play = try Play.free("two-phase-commit")
     _ = play.run(line: "view bars nodes money")
     let rows = try Self.panel(play, .barChart)
-    let lyon = try #require(rows.first { $0.contains("lyon") }),
-      milan = try #require(rows.first { $0.contains("milan") })
+    let lyon = try #require(rows.first { $0.contains("lyon") })
+    let milan = try #require(rows.first { $0.contains("milan") })
     func length(_ row: String) -> Int { row.count { $0 == "█" } }
     #expect(lyon.contains("█ 600 ") && milan.contains("█ 400 "), "\(rows)")
     #expect(length(lyon) > 50 && abs(length(milan) * 3 - length(lyon) * 2) <= 3, "\(rows)")

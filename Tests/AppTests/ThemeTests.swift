@@ -12,7 +12,8 @@ import Testing
 
   /// How a colour of the 256 looks: the cube of 6 x 6 x 6 from 16 on.
   static func light(_ index: Int16) -> Light {
-    let levels = [0.0, 95, 135, 175, 215, 255], place = Int(index) - 16
+    let levels = [0.0, 95, 135, 175, 215, 255]
+    let place = Int(index) - 16
     return [place / 36, place / 6 % 6, place % 6].map { step in
       let level = levels[step] / 255
       return level <= 0.04045 ? level / 12.92 : pow((level + 0.055) / 1.055, 2.4)
@@ -24,7 +25,8 @@ import Testing
   static func luminance(_ light: Light) -> Double { times([[0.2126, 0.7152, 0.0722]], light)[0] }
   /// The contrast of WCAG 2, 1 to 21.
   static func contrast(_ a: Light, _ b: Light) -> Double {
-    let (dark, bright) = (min(luminance(a), luminance(b)), max(luminance(a), luminance(b)))
+    let dark = min(luminance(a), luminance(b))
+    let bright = max(luminance(a), luminance(b))
     return (bright + 0.05) / (dark + 0.05)
   }
   /// CIE L*a*b* for the white of sRGB.

@@ -29,7 +29,8 @@ import Testing
     mutating func suspend() { terminal.suspend() }
   }
 
-  private let home = AppFlowTests.Home(), watch = Watch()
+  private let home = AppFlowTests.Home()
+  private let watch = Watch()
 
   private func app() throws -> App {
     var app = home.app()
@@ -70,7 +71,8 @@ import Testing
   }
 
   @Test func `keys that are pressed meanwhile are done afterwards, in their order`() throws {
-    var wanted = try app(), app = try app()
+    var wanted = try app()
+    var app = try app()
     let keys: [Key] = [.character("."), .character("c"), .character("."), .character("2"), .character("f")]
     for key in keys { _ = wanted.update(key) }
     watch.shut()
@@ -114,8 +116,8 @@ import Testing
   }
 
   @Test(.long) func `a frame reads no more of a long run than of a short one`() throws {
-    let short = try reads(after: Instant.zero + .seconds(60)),
-      long = try reads(after: Instant.zero + .seconds(600))
+    let short = try reads(after: Instant.zero + .seconds(60))
+    let long = try reads(after: Instant.zero + .seconds(600))
     for (panel, count) in long {
       #expect(count <= 2 * max(500, short[panel] ?? 0), "\(panel): \(short[panel] ?? 0), then \(count)")
     }

@@ -83,7 +83,8 @@ import Testing
   func `every view is a whole screen at every size`(_ name: String) throws {
     for size in Self.tiny + Self.edges {
       let content = try Self.made.value(name)
-      let rich = content.canvas(size), plain = content.canvas(size, Theme(.dark, glyphs: .ascii))
+      let rich = content.canvas(size)
+      let plain = content.canvas(size, Theme(.dark, glyphs: .ascii))
       #expect(plain.cells.allSatisfy { $0.scalar.isASCII }, "\(name) at \(size.width)x\(size.height)")
       // A sign that has no plain form would have become a question mark.
       func asks(_ canvas: Canvas) -> Int { canvas.cells.count { $0.scalar == "?" } }

@@ -95,10 +95,13 @@ import Wording
     let theme = Theme(.mono, glyphs: glyphs)
     for size in Self.sizes {
       for (count, cut) in [(3, 1), (5, 2), (9, 4)] {
-        let first = Array(0..<cut) + [count], second = Array(cut..<count) + [count + 1]
+        let first = Array(0..<cut) + [count]
+        let second = Array(cut..<count) + [count + 1]
         let pane = DiagramPane(Self.scene(count, [first, second]), theme: theme)
-        let canvas = DiagramTests.draw(pane, size), text = Golden.text(canvas)
-        let inside = Rect(size).inset(by: 1), lines = pane.cache.lines(of: pane, inside: inside)
+        let canvas = DiagramTests.draw(pane, size)
+        let text = Golden.text(canvas)
+        let inside = Rect(size).inset(by: 1)
+        let lines = pane.cache.lines(of: pane, inside: inside)
         let sign = theme.glyph(.wall)
         let word = lines.cutInside.map { Rect(x: $0.x, y: $0.y, width: 11, height: 1) }
         for cell in lines.wallCells where word?.contains(cell) != true {
@@ -119,16 +122,20 @@ import Wording
     throws
   {
     // Two rows of cards fill the room, as they do above a lesson at 80x24.
-    let pane = DiagramPane(Self.scene(3, [[0, 3], [1, 2, 4]]), theme: Theme()), size = Size(80, 8)
-    let canvas = DiagramTests.draw(pane, size), text = Golden.text(canvas)
+    let pane = DiagramPane(Self.scene(3, [[0, 3], [1, 2, 4]]), theme: Theme())
+    let size = Size(80, 8)
+    let canvas = DiagramTests.draw(pane, size)
+    let text = Golden.text(canvas)
     let lines = pane.cache.lines(of: pane, inside: Rect(size).inset(by: 1))
-    let wall = try #require(lines.wall), upper = try #require(lines.arrangement.cards[0])
+    let wall = try #require(lines.wall)
+    let upper = try #require(lines.arrangement.cards[0])
     try #require(lines.arrangement.cards[2]?.y == upper.maxY, "the cards must touch\n\(text)")
     #expect(wall.isStone(Point(upper.x, upper.maxY - 1)), "it runs behind n1's edge\n\(text)")
     #expect(lines.path(Direction(NodeID(1), NodeID(2)))?.crossing(wall) == nil, "\(text)")
     for (from, to) in [(0, 1), (1, 0), (0, 2), (2, 0)] {
       let direction = Direction(NodeID(from), NodeID(to))
-      let path = try #require(lines.path(direction)), stop = try #require(lines.stop(on: direction))
+      let path = try #require(lines.path(direction))
+      let stop = try #require(lines.stop(on: direction))
       let end = path.spot(at: stop)
       #expect(canvas[end.cell].scalar == pane.theme.glyph(.lost), "from \(from) to \(to)\n\(text)")
       #expect(wall.side(of: end) == (from == 0 ? 0 : 1), "from \(from) to \(to)\n\(text)")
@@ -137,7 +144,8 @@ import Wording
 
   @Test func `sides that no simple wall can part say on their cards what they are`() {
     // Every second node of nine: the wall would wind around each of them.
-    let first = [0, 2, 4, 6, 8, 9], second = [1, 3, 5, 7, 10]
+    let first = [0, 2, 4, 6, 8, 9]
+    let second = [1, 3, 5, 7, 10]
     let pane = DiagramPane(Self.scene(9, [first, second]), theme: Theme())
     let text = DiagramTests.text(pane, Size(106, 27))
     #expect(!text.contains("╳╳╳╳"))
@@ -148,7 +156,8 @@ import Wording
 
   @Test(.long) func `the picture of a partition is as reviewed`() throws {
     for (count, cut) in [(3, 1), (5, 2), (9, 4)] {
-      let first = Array(0..<cut) + [count], second = Array(cut..<count) + [count + 1]
+      let first = Array(0..<cut) + [count]
+      let second = Array(cut..<count) + [count + 1]
       try Golden.look(at: "wall-\(count)", sizes: [Size(63, 19), Size(80, 13)]) {
         DiagramTests.draw(DiagramPane(Self.scene(count, [first, second]), theme: $1), $0)
       }

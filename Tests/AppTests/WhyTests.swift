@@ -170,7 +170,8 @@ import Wording
   @Test func `a scan in small parts finds the same as one of all`() throws {
     let play = try Self.failover([(1_000, "crash n1"), (3_000, "restart n1")], until: 20_000)
     let question = EventScan.Question(filter: EventFilter(node: "n1"), fog: nil, generation: 1)
-    var whole = EventScan(), parts = EventScan()
+    var whole = EventScan()
+    var parts = EventScan()
     whole.follow(play.world, question, limit: .max / 4)
     while !parts.isComplete || parts.question == nil { parts.follow(play.world, question, limit: 37) }
     #expect(parts.found == whole.found && whole.found.count > 100)

@@ -138,7 +138,8 @@ import Wording
 
   @Test func `a long status takes one of the two rows of keys, and nothing else moves`() throws {
     let size = Size(80, 24)
-    let short = Layout(size, open: [.events]), long = Layout(size, open: [.events], statusRows: 2)
+    let short = Layout(size, open: [.events])
+    let long = Layout(size, open: [.events], statusRows: 2)
     #expect(short[.status]?.height == 1 && long[.status]?.height == 2)
     #expect(short[.footer]?.height == 2 && long[.footer]?.height == 1)
     #expect(short[.diagram] == long[.diagram] && short[.timeline] == long[.timeline])

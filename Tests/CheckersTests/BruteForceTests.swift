@@ -34,7 +34,9 @@ private func follows<M: Model>(_ history: History, _ model: M) throws -> Verdict
   for end in ends.sorted(by: { ($0.place, $0.isReturn ? 1 : 0) < ($1.place, $1.isReturn ? 1 : 0) }) {
     let call = history.calls[end.call]
     var open = call
-    (open.outcome, open.output, open.returned) = (.unknown, .none, nil)
+    open.outcome = .unknown
+    open.output = .none
+    open.returned = nil
     if !end.isReturn {
       let action = try model.action(of: open)
       frontier.begin(end.call, action, isKnown: try model.action(of: call) == action)
@@ -51,7 +53,8 @@ private func follows<M: Model>(_ history: History, _ model: M) throws -> Verdict
 private let strides = isSweep ? [1, 1, 1, 1, 1] : [1, 1, 1, 47, 1_999]
 
 private func compare<M: Model>(_ name: ModelName, _ model: M) throws {
-  var compared = 0, impossible = 0
+  var compared = 0
+  var impossible = 0
   func compare(_ history: History) throws {
     compared += 1
     let truth = try hasOrder(history, model) ? Verdict.ok : .notOk
@@ -83,7 +86,11 @@ private func historyWithTimeouts(_ model: ModelName, seed: UInt64) -> History {
     call.process = index
     call.invoked = 2 * index
     call.returned = 2 * (index + Int(random.below(2))) + 1
-    if random.below(2) == 0 { (call.outcome, call.output, call.returned) = (.unknown, .none, nil) }
+    if random.below(2) == 0 {
+      call.outcome = .unknown
+      call.output = .none
+      call.returned = nil
+    }
     return call
   }
   return History(calls, processes: calls.indices.map { "c\($0)" })

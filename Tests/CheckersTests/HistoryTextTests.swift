@@ -273,7 +273,9 @@ struct HistoryGenerator {
 
   mutating func history() -> History {
     var history = History()
-    var numbers: [String: Int] = [:], open: [String: Int] = [:], gone: Set<String> = []
+    var numbers: [String: Int] = [:]
+    var open: [String: Int] = [:]
+    var gone: Set<String> = []
     var place = 0
     let names = ["west", "process 0", "c 1", "process -2"]
     for _ in 0..<1 + random.below(20) {

@@ -31,13 +31,23 @@ import Testing
         process: index, "read", output: held, invoked: 2 * index,
         returned: 2 * (index + Int(random.below(5))) + 1)
       switch random.below(3) {
-      case 0: (call.function, call.input, call.output) = ("write", new, .none)
-      case 1: (call.function, call.input, call.output) = ("cas", .list([old, new]), .none)
+      case 0:
+        call.function = "write"
+        call.input = new
+        call.output = .none
+      case 1:
+        call.function = "cas"
+        call.input = .list([old, new])
+        call.output = .none
       default: break
       }
       if call.function == "cas", held != old { call.outcome = .fail }
       if call.function != "read", call.outcome == .ok, takesEffect { held = new }
-      if timesOut { (call.outcome, call.output, call.returned) = (.unknown, .none, nil) }
+      if timesOut {
+        call.outcome = .unknown
+        call.output = .none
+        call.returned = nil
+      }
       return call
     }
     return History(calls, processes: calls.indices.map { "c\($0)" })
@@ -104,7 +114,8 @@ import Testing
   }
 
   @Test func `a set tells apart elements that print alike`() throws {
-    let (number, text) = (Value.list([.int(1)]), Value.list([.text("1")]))
+    let number = Value.list([.int(1)])
+    let text = Value.list([.text("1")])
     for seen in [[number, text], [text, number]] {
       let history = sequence([("add", number, .none), ("add", text, .none), ("read", .none, .list(seen))])
       #expect(try Linearizability.check(history, model: .set).verdict == .ok)

@@ -13,7 +13,8 @@ struct SmallHistories {
   /// with all that go on from every so manieth.
   func forEach(stride: Int = 1, _ body: (History) throws -> Void) rethrows {
     var calls: [(action: Int, process: Int, invoked: Int, returned: Int?)] = []
-    var place = 0, number = 0
+    var place = 0
+    var number = 0
     func extend(lastBegun: Int, lastEnded: Int) throws {
       if calls.count == size - 2, calls.last?.returned == nil {
         number += 1
@@ -46,15 +47,21 @@ struct SmallHistories {
     History(
       calls.map { item in
         var call = actions[item.action]
-        (call.process, call.invoked, call.returned) = (item.process, item.invoked, item.returned)
-        if item.returned == nil { (call.outcome, call.output) = (.unknown, .none) }
+        call.process = item.process
+        call.invoked = item.invoked
+        call.returned = item.returned
+        if item.returned == nil {
+          call.outcome = .unknown
+          call.output = .none
+        }
         return call
       }, processes: ["c1", "c2", "c3"])
   }
 
   /// The actions over two values that tell the rules of a model apart.
   static func actions(of model: ModelName) -> [Call] {
-    let one = Value.int(1), two = Value.int(2)
+    let one = Value.int(1)
+    let two = Value.int(2)
     func call(_ function: String, _ input: Value = .none, _ output: Value = .none, fails: Bool = false)
       -> Call
     {

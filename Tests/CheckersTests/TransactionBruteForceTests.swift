@@ -6,7 +6,8 @@ import Testing
 
 /// Whether some order of the transactions explains what all of them read: tried one by one.
 private struct SerialOrders {
-  let history: History, kind: Transactions.Kind
+  let history: History
+  let kind: Transactions.Kind
   let level: IsolationLevel
 
   var exist: Bool {
@@ -15,7 +16,8 @@ private struct SerialOrders {
   }
 
   private func comesFirst(_ one: Int, _ other: Int) -> Bool {
-    let (one, other) = (history.calls[one], history.calls[other])
+    let one = history.calls[one]
+    let other = history.calls[other]
     guard one.outcome == .ok, one.precedes(other) else { return false }
     switch level {
     case .strictSerializable: return true
@@ -82,7 +84,8 @@ private func smallHistory(_ kind: Transactions.Kind, _ seed: UInt64) -> History 
   }
   let write = kind == .listAppend ? "append" : "w"
   var calls = plans.indices.map { index in
-    var input: [Value] = [], output: [Value] = []
+    var input: [Value] = []
+    var output: [Value] = []
     var lengths: [Int: Int] = [:]
     for (step, value) in zip(plans[index], writes[index]) {
       let list = lists[step.key]
@@ -136,7 +139,8 @@ private func smallHistory(_ kind: Transactions.Kind, _ seed: UInt64) -> History 
   }
 
   @Test(.long) func registersThatAreNotOkHaveNoSerialOrder() throws {
-    var found = 0, missed = 0
+    var found = 0
+    var missed = 0
     for seed in 1...UInt64(800) {
       let history = smallHistory(.register, seed)
       for level in Self.levels {

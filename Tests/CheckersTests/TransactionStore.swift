@@ -26,12 +26,16 @@ struct TransactionStore {
     var lengths: [Int?]
   }
 
-  private let kind: Transactions.Kind, isolation: Isolation
+  private let kind: Transactions.Kind
+  private let isolation: Isolation
   private var random: Random
-  private var data: [[Value]], locks: [Int?]
-  private var running: [Running?], processes: [Int]
+  private var data: [[Value]]
+  private var locks: [Int?]
+  private var running: [Running?]
+  private var processes: [Int]
   private var history = History()
-  private var places = 0, values = 0
+  private var places = 0
+  private var values = 0
 
   /// The history of a seed.
   static func run(
@@ -52,7 +56,8 @@ struct TransactionStore {
 
   private init(_ kind: Transactions.Kind, _ isolation: Isolation, _ seed: UInt64, _ keys: Int, _ clients: Int)
   {
-    (self.kind, self.isolation) = (kind, isolation)
+    self.kind = kind
+    self.isolation = isolation
     random = Random(seed: seed, stream: "store")
     data = Array(repeating: [], count: keys)
     locks = Array(repeating: nil, count: keys)

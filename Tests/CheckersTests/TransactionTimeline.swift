@@ -9,7 +9,10 @@ import Engine
 struct TransactionTimeline {
   let kind: Transactions.Kind
   let text: String
-  init(_ kind: Transactions.Kind, _ text: String) { (self.kind, self.text) = (kind, text) }
+  init(_ kind: Transactions.Kind, _ text: String) {
+    self.kind = kind
+    self.text = text
+  }
 
   var history: History {
     var processes: [String] = []
@@ -33,7 +36,8 @@ struct TransactionTimeline {
 
   private func operation(_ asked: [String], _ answered: [String]?) -> Value {
     let values = asked.dropFirst(2).compactMap(Int.init).map(Value.int)
-    let (key, one) = (Value.text(asked[1]), values.first ?? .none)
+    let key = Value.text(asked[1])
+    let one = values.first ?? .none
     return switch asked[0] {
     case "a": .list([.text("append"), key, one])
     case "w": .list([.text("w"), key, one])
@@ -58,7 +62,8 @@ extension Report {
       if finding.calls != cycle.map(\.from) || Set(finding.calls).count != cycle.count { add("calls") }
       for (index, edge) in cycle.enumerated() {
         if edge.to != cycle[(index + 1) % cycle.count].from { add("gap") }
-        let (one, other) = (history.calls[edge.from], history.calls[edge.to])
+        let one = history.calls[edge.from]
+        let other = history.calls[edge.to]
         switch edge.kind {
         case .process where one.process != other.process || !one.precedes(other): add("process")
         case .realtime where !one.precedes(other): add("realtime")
@@ -85,7 +90,8 @@ extension Report {
       default: false
       }
     if !fits { return "kinds \(kinds)" }
-    let hasTime = kinds.contains(.realtime), hasProcess = kinds.contains(.process)
+    let hasTime = kinds.contains(.realtime)
+    let hasProcess = kinds.contains(.process)
     if name.hasSuffix("-process") { return hasProcess && !hasTime ? nil : "edges" }
     return !hasProcess && (name.hasSuffix("-realtime") || !hasTime) ? nil : "edges"
   }

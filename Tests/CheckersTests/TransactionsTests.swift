@@ -5,9 +5,15 @@ import Testing
 
 /// A history with an anomaly, all that is found in it, worst first, and the levels that allow all of that.
 struct Planted: Sendable, CustomTestStringConvertible {
-  let names: [String], allowing: [IsolationLevel], kind: Transactions.Kind, text: String
+  let names: [String]
+  let allowing: [IsolationLevel]
+  let kind: Transactions.Kind
+  let text: String
   init(_ kind: Transactions.Kind, _ names: [String], _ allowing: [IsolationLevel], _ text: String) {
-    (self.kind, self.names, self.allowing, self.text) = (kind, names, allowing, text)
+    self.kind = kind
+    self.names = names
+    self.allowing = allowing
+    self.text = text
   }
   var testDescription: String { "\(kind.rawValue) \(names): \(text)" }
 

@@ -5,7 +5,8 @@ import Testing
 
 /// Pasted text, which the terminal marks at its beginning and end.
 @Suite(.timeLimit(.minutes(10))) struct PasteTests {
-  static let begins = "\u{1B}[200~", ends = "\u{1B}[201~"
+  static let begins = "\u{1B}[200~"
+  static let ends = "\u{1B}[201~"
 
   func startedProbe() throws -> Pty {
     let probe = try startProbe()

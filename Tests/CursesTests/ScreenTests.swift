@@ -128,7 +128,8 @@ extension Pty {
     var result: [String] = []
     for y in 0..<canvas.size.height where y != 1 {
       for x in 0..<canvas.size.width {
-        var wanted = canvas[Point(x, y)], found = screen[x, y]
+        var wanted = canvas[Point(x, y)]
+        var found = screen[x, y]
         wanted.style.attributes.subtract(lacks)
         if wanted.scalar == " " { wanted.style.foreground = -1 }
         if found.scalar == " " { found.style.foreground = -1 }

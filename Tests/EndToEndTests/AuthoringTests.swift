@@ -58,7 +58,8 @@ import Testing
       ("ant", "Ant"), ("a-system-whose-name-has-forty-characters", "ASystemWhoseNameHasFortyCharacters"),
     ])
   func aNewSystemIsASystemOfTheCatalogUnderAnotherName(_ name: String, _ type: String) throws {
-    let program = try Program(), folder = try checkout(program)
+    let program = try Program()
+    let folder = try checkout(program)
     func text(_ path: String) throws -> String {
       try String(contentsOfFile: "\(folder)/\(path)", encoding: .utf8)
     }
@@ -70,7 +71,8 @@ import Testing
       ("Sources/Systems/\(type).swift", "Sources/Systems/Agreement/TokenRing.swift"),
       ("Tests/SystemsTests/\(type)Tests.swift", "Tests/SystemsTests/TokenRingTests.swift"),
     ] {
-      let written = try text(path), lines = try text(model).split(separator: "\n")
+      let written = try text(path)
+      let lines = try text(model).split(separator: "\n")
       #expect(written.split(separator: "\n").allSatisfy { $0.count <= 110 }, "\(path)")
       for (line, old) in zip(written.split(separator: "\n"), lines) where line != old {
         #expect(line == old.replacing("TokenRing", with: type).replacing("token-ring", with: name))
@@ -87,7 +89,8 @@ import Testing
   }
 
   @Test(.long) func aSystemIsRefusedWhereItHasNoPlaceOrItsNameIsTaken() throws {
-    let program = try Program(), folder = try checkout(program)
+    let program = try Program()
+    let folder = try checkout(program)
     for (name, code, words) in [
       ("Raft", 64, "valid system name"), ("a--b", 64, "valid system name"),
       ("two-generals", 64, "`netsplit systems` lists it"), ("node", 64, "has something called Node"),

@@ -39,7 +39,10 @@ import Testing
 
   /// What is replaced by what, and what the first error says.
   struct Spoiled: Sendable, CustomTestStringConvertible {
-    let name: String, old: String, new: String, message: String
+    let name: String
+    let old: String
+    let new: String
+    let message: String
     var kinds = Kind.allCases
     var testDescription: String { name }
   }

@@ -75,7 +75,8 @@ import Testing
     let program = try Program()
     let common = bug + ["--seeds", "0..<6", "--shrink", "none"]
     let whole = try program.run(common).outputLines.filter { $0.hasPrefix("seed ") }
-    var paths: [String] = [], found: [Substring] = []
+    var paths: [String] = []
+    var found: [Substring] = []
     for shard in 1...2 {
       let result = try program.run(common + ["--shard", "\(shard)/2"])
       found += result.outputLines.filter { $0.hasPrefix("seed ") }

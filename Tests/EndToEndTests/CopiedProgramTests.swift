@@ -50,7 +50,8 @@ import Testing
   }
 
   @Test(.long) func `files are checked and proved as everywhere`() throws {
-    let place = try EmptyPlace(), path = "\(Home.lessons)/05-consensus/25-split-brain.lesson.md"
+    let place = try EmptyPlace()
+    let path = "\(Home.lessons)/05-consensus/25-split-brain.lesson.md"
     try FileManager.default.copyItem(atPath: path, toPath: "\(place.folder)/mine.lesson.md")
     for arguments in [
       "check mine.lesson.md", "prove --seeds 0...1 mine.lesson.md", "run ping-stream",

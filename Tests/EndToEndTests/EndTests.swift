@@ -115,7 +115,8 @@ import Testing
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.type(">", until: "At 00:01.000.")
     try pty.settle(seconds: 0.3)
-    let bytes = pty.received.count, ticks = try pty.ticks()
+    let bytes = pty.received.count
+    let ticks = try pty.ticks()
     try pty.settle(seconds: 1)
     #expect(pty.received.count == bytes)
     #expect(try pty.ticks() == ticks)

@@ -78,7 +78,9 @@ import Testing
   }
 
   struct Hostile: Sendable, CustomTestStringConvertible {
-    let name: String, old: String, new: String
+    let name: String
+    let old: String
+    let new: String
     var testDescription: String { name }
   }
   static let hostile = [

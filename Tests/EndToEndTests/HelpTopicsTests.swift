@@ -41,12 +41,14 @@ import Testing
   }
 
   @Test func keysAndCommandsTellTheWholeTable() throws {
-    let keys = try help("keys"), commands = try help("commands")
+    let keys = try help("keys")
+    let commands = try help("commands")
     let json = try Program().run("keys", "--json").output
     let rows = try #require(try JSONSerialization.jsonObject(with: Data(json.utf8)) as? [[String: Any]])
     #expect(rows.count > 80)
     for row in rows {
-      let names = try #require(row["keys"] as? [String]), title = try #require(row["title"] as? String)
+      let names = try #require(row["keys"] as? [String])
+      let title = try #require(row["title"] as? String)
       let command = try #require(row["command"] as? String)
       if !names.isEmpty { #expect(keys.contains("\(names.joined(separator: " ")) \(title)")) }
       // A line that several keys give is told once.
@@ -111,7 +113,8 @@ import Testing
     let example = try #require(readme.components(separatedBy: "````markdown\n").dropFirst().first)
     let lesson = try #require(example.components(separatedBy: "````").first)
     let path = try program.write("first.lesson.md", lesson)
-    let checked = try program.run("check", path), proved = try program.run("prove", path)
+    let checked = try program.run("check", path)
+    let proved = try program.run("prove", path)
     #expect(checked.code == 0 && proved.code == 0, "\(checked.errors)\(proved.errors)")
   }
 }

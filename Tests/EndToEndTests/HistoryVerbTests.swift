@@ -18,7 +18,8 @@ import Testing
 
   @Test func aHistoryIsOkNotOkOrUnknown() throws {
     let program = try Program()
-    let ok = try program.write("ok.edn", Self.ok), notOk = try program.write("bad.edn", Self.notOk)
+    let ok = try program.write("ok.edn", Self.ok)
+    let notOk = try program.write("bad.edn", Self.notOk)
     let fine = try program.run("history", "check", ok, "--model", "register")
     #expect(fine.code == 0 && fine.errors == "" && fine.outputLines.count == 1, "\(fine.errors)")
     #expect(fine.output.hasPrefix("\(ok): ok"))
@@ -35,7 +36,8 @@ import Testing
 
   @Test func badInputIsToldWithItsPlaceAndTheOtherFilesAreLookedAt() throws {
     let program = try Program()
-    let ok = try program.write("ok.edn", Self.ok), notOk = try program.write("bad.edn", Self.notOk)
+    let ok = try program.write("ok.edn", Self.ok)
+    let notOk = try program.write("bad.edn", Self.notOk)
     let broken = try program.write("broken.edn", Self.ok + "{:process 0, :type :okk, :f :read}\n")
     let unknown = try program.write("unknown.edn", Self.ok.replacing(":f :read", with: ":f :raed"))
     let none = "\(program.folder)/none.edn"
@@ -117,7 +119,8 @@ import Testing
 
   @Test func jsonHasWhatALaterProgramNeeds() throws {
     let program = try Program()
-    let notOk = try program.write("bad.edn", Self.notOk), ok = try program.write("ok.edn", Self.ok)
+    let notOk = try program.write("bad.edn", Self.notOk)
+    let ok = try program.write("ok.edn", Self.ok)
     let result = try program.run("history", "check", notOk, ok, "--model", "cas-register", "--json")
     #expect(result.code == 1 && result.errors == "")
     let reports = try #require(

@@ -27,7 +27,8 @@ import Testing
 
   @Test(.long, arguments: [["what-is-a-distributed-system"], ["what-is-a-distributed-system", "--plain"]])
   func `a lesson is taken through a pipe, twice with the same words`(_ arguments: [String]) throws {
-    let home = try Home(), other = try Home()
+    let home = try Home()
+    let other = try Home()
     let run = try Self.learn(home, arguments, Self.lines)
     #expect(run.status == .exited(0) && run.errors.isEmpty, "\(run.errors)")
     let title = try LessonWording(LessonWording.first).title

@@ -128,7 +128,8 @@ import Testing
 
   @Test func programsAtOnceLoseNothingOfEachOther() async throws {
     let program = try Self.program(nil)
-    let path = BuiltProgram.path("netsplit"), folder = program.folder
+    let path = BuiltProgram.path("netsplit")
+    let folder = program.folder
     let names = (1...12).map { "lesson-\($0)" }
     for name in names { _ = try program.write(name, "netsplit progress 2\ndone \(name)\nat \(name) see\n") }
     try await withThrowingTaskGroup(of: ProcessRun.self) { group in
@@ -147,7 +148,8 @@ import Testing
 
   @Test(.long) func aProgramThatIsKilledLeavesAWholeFileAndHoldsNobodyUp() throws {
     let program = try Self.program()
-    let path = BuiltProgram.path("netsplit"), folder = program.folder
+    let path = BuiltProgram.path("netsplit")
+    let folder = program.folder
     let environment = ["HOME": folder, "XDG_STATE_HOME": "\(folder)/state"]
     var text = Self.kept
     for attempt in 1...40 {
@@ -169,7 +171,8 @@ import Testing
 
   @Test(.long) func twoLessonsTakenAtOnceAreBothKept() async throws {
     let program = try Self.program(nil)
-    let path = BuiltProgram.path("netsplit"), folder = program.folder
+    let path = BuiltProgram.path("netsplit")
+    let folder = program.folder
     let environment = [
       "HOME": folder, "XDG_STATE_HOME": "\(folder)/state", "NETSPLIT_LESSONS": Program.lessons,
     ]

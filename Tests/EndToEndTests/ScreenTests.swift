@@ -144,7 +144,8 @@ import Testing
     func hasBraille(_ text: String) -> Bool {
       text.unicodeScalars.contains { (0x2801...0x28FF).contains($0.value) }
     }
-    let plain = try drawn(["--glyphs", "plain"]), usual = try drawn([])
+    let plain = try drawn(["--glyphs", "plain"])
+    let usual = try drawn([])
     #expect(plain.contains("┌") && !hasBraille(plain), "\(plain)")
     #expect(usual.contains("╭") && hasBraille(usual), "\(usual)")
   }

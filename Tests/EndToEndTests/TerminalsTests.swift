@@ -120,7 +120,10 @@ import Testing
   }
 
   struct Palette: CustomTestStringConvertible, Sendable {
-    var flag: String?, configuration: String?, answer: String?, environment: String?
+    var flag: String?
+    var configuration: String?
+    var answer: String?
+    var environment: String?
     let isLight: Bool
     var testDescription: String {
       "flag \(flag ?? "-"), config \(configuration ?? "-"), terminal \(answer ?? "-"), \(environment ?? "-")"
@@ -174,7 +177,9 @@ import Testing
     let (shell, modes) = try home.visitFromShell("play heartbeat-failover", traits: Self.traits)
     try shell.wait(forText: "Press Space to play")
     let frames = shell.screen.wholeFrames
-    var flood = Flood(), size = Size(100, 30), events = 0
+    var flood = Flood()
+    var size = Size(100, 30)
+    var events = 0
     for _ in 0..<400 {
       if flood.next(below: 8) == 0 {
         size = Size(1 + flood.next(below: 160), 2 + flood.next(below: 50))
@@ -199,7 +204,9 @@ import Testing
     // A silent program may only be waiting for the processor. Once it shows these keys, it has taken all.
     try shell.type(":the last keys", until: "the last keys")
     #expect(shell.screen.wholeFrames - frames < events / 4, "\(shell.screen.wholeFrames) for \(events)")
-    let cells = shell.screen.cells, clearings = shell.screen.clearings, before = shell.shown
+    let cells = shell.screen.cells
+    let clearings = shell.screen.clearings
+    let before = shell.shown
     shell.send("\u{C}")
     try shell.wait(for: "a repaint") { $0.clearings > clearings && $0.text.contains("the last keys") }
     try shell.settle()

@@ -76,7 +76,8 @@ import Testing
     func run(_ seed: String) throws -> ProcessRun {
       try program.run("run", "heartbeat-failover", "--seed", seed, "--script", script)
     }
-    let first = try run("7"), second = try run("7")
+    let first = try run("7")
+    let second = try run("7")
     #expect(first.code == 0 && first.output == second.output)
     let digest = try #require(first.outputLines.last)
     #expect(digest.hasPrefix("digest=") && digest.count == 23)

@@ -76,7 +76,9 @@ final class Home {
 
 extension Pty {
   enum Arrow: String { case up = "\u{1B}OA", down = "\u{1B}OB", right = "\u{1B}OC", left = "\u{1B}OD" }
-  static let enter = "\r", escape = "\u{1B}", backspace = "\u{7F}"
+  static let enter = "\r"
+  static let escape = "\u{1B}"
+  static let backspace = "\u{7F}"
   func send(_ arrow: Arrow) { send(arrow.rawValue) }
 
   /// Types a key and waits for what it brings.

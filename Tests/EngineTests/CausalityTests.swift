@@ -6,7 +6,10 @@ import Wording
 
 /// An event of an endpoint with its stamps, and the events that came directly before it.
 private struct Stamped {
-  let node: Int, lamport: Int, vector: [Int], causes: [Int]
+  let node: Int
+  let lamport: Int
+  let vector: [Int]
+  let causes: [Int]
   let line: Int
 }
 
@@ -19,7 +22,8 @@ private struct Stamped {
     var collector = Collector(world)
     for _ in 0..<80 {
       while random.below(4) > 0, world.step() { collector.collect(world) }
-      let node = 1 + random.below(3), other = 1 + (node + random.below(2)) % 3
+      let node = 1 + random.below(3)
+      let other = 1 + (node + random.below(2)) % 3
       let line: String
       switch random.below(12) {
       case 0: line = world.nodes[Int(node) - 1].condition == .down ? "restart n\(node)" : "crash n\(node)"

@@ -80,7 +80,8 @@ import Testing
   @Test(arguments: 0..<30)
   func randomSettingsAndCancellationsGoOffWhenTheLastOneSays(seed: Int) throws {
     var random = Random(seed: UInt64(seed), stream: "timers")
-    var script: [String] = [], expected: [(Int, String)] = []
+    var script: [String] = []
+    var expected: [(Int, String)] = []
     var due: [String: Int] = [:]
     for time in 1...60 {
       for name in ["tick", "tock"] where due[name] == time {

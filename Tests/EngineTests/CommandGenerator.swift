@@ -56,7 +56,8 @@ struct CommandGenerator {
   }
   mutating func duration() -> Duration { .microseconds(microseconds()) }
   mutating func word() -> String {
-    let letters = Array("abcdefghijklmnopqrstuvwxyzABCXYZ"), more = letters + Array("0123456789_")
+    let letters = Array("abcdefghijklmnopqrstuvwxyzABCXYZ")
+    let more = letters + Array("0123456789_")
     return String(pick(letters)) + String((0..<below(10)).map { _ in pick(more) })
   }
   mutating func freeText() -> String {
@@ -83,7 +84,8 @@ struct CommandGenerator {
     return .partition(sides)
   }
   mutating func delay() -> Delay {
-    let a = microseconds(), b = microseconds()
+    let a = microseconds()
+    let b = microseconds()
     let sigma = pick([0, 500_000, 10_000_000, below(10_000_001)])
     let alpha = pick([100_000, 2_500_000, 100_000_000, 100_000 + below(99_900_001)])
     return pick([

@@ -5,7 +5,12 @@ import Wording
 @testable import Engine
 
 @Suite struct CommandTextTests {
-  let n1 = NodeID(0), n2 = NodeID(1), n3 = NodeID(2), s = NodeID(3), b = NodeID(4), west = NodeID(5)
+  let n1 = NodeID(0)
+  let n2 = NodeID(1)
+  let n3 = NodeID(2)
+  let s = NodeID(3)
+  let b = NodeID(4)
+  let west = NodeID(5)
 
   /// The lines of `commands.md`, section 2, each as it prints.
   static let lines = [

@@ -63,7 +63,8 @@ import Wording
     let script = (1...40).map { "\($0 * 10)ms op n1 send a n2 \($0)\n\($0 * 10)ms op n2 draw" }
       .joined(separator: "\n")
     let jitter = "link all 20ms jitter 15ms loss 10% dup 10%\n"
-    let plain = try perform(jitter + script), damaged = try perform(jitter + "corrupt n1>n2 a#3\n" + script)
+    let plain = try perform(jitter + script)
+    let damaged = try perform(jitter + "corrupt n1>n2 a#3\n" + script)
     #expect(plain.lines(.receive).map(\.time) == damaged.lines(.receive).map(\.time))
     func draws(_ world: Simulation<Puppet>) -> [String] {
       world.log("n2").filter { $0.hasPrefix("drew") }

@@ -7,7 +7,8 @@ import Wording
 @Suite struct EventOrderTests {
   @Test(.long, arguments: 0..<20) func theQueueGivesEventsInTheOrderOfTimeThenOfScheduling(seed: Int) {
     var random = Random(seed: UInt64(seed), stream: "queue")
-    var queue = EventQueue(), model: [Scheduled] = []
+    var queue = EventQueue()
+    var model: [Scheduled] = []
     var order: UInt64 = 0
     for _ in 0..<500 {
       if random.below(3) > 0 {
@@ -55,7 +56,8 @@ import Wording
 
   @Test func aCopyIsASnapshotThatGoesItsOwnWay() throws {
     var world = try perform("5ms op n1 send a n2 1", until: "5ms")
-    let snapshot = world, before = world.digest
+    let snapshot = world
+    let before = world.digest
     world.run(until: Instant.zero + .seconds(1))
     #expect(snapshot.digest == before && world.digest != before)
     var again = snapshot

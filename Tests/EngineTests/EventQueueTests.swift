@@ -11,7 +11,8 @@ import Sampling
     var random = Random(seed: seed, stream: "queue")
     var queue = EventQueue()
     var expected: [(time: Int64, order: UInt64)] = []
-    var now: Int64 = 0, order: UInt64 = 0
+    var now: Int64 = 0
+    var order: UInt64 = 0
     for _ in 0..<5_000 {
       // Some seeds keep few events, some many.
       if expected.count < 1 || random.below(Int64(expected.count + 8)) < 8 * Int64(1 + seed % 4) {

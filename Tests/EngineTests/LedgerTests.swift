@@ -8,8 +8,10 @@ import Wording
 
 /// What became of the operations, by the definitions: each question goes through the whole history.
 private struct Ledger: Equatable {
-  let survives: [Bool?], isStale: [Bool?]
-  let refused: Int, availability: Value
+  let survives: [Bool?]
+  let isStale: [Bool?]
+  let refused: Int
+  let availability: Value
 
   init(_ operations: [Operation], keepsOnlyLastWrite: Bool, holds: (Operation) -> Bool) {
     let held = operations.map { $0.effect == .write && holds($0) }
@@ -128,9 +130,13 @@ extension Simulation: Ledgered where S: Holder {
 
 @Suite struct LedgerTests {
   struct Case: Sendable, CustomTestStringConvertible {
-    let system: String, settings: [(String, Value)], kinds: [FaultKind]?
+    let system: String
+    let settings: [(String, Value)]
+    let kinds: [FaultKind]?
     init(_ system: String, _ settings: (String, Value)..., kinds: [FaultKind]? = nil) {
-      (self.system, self.settings, self.kinds) = (system, settings, kinds)
+      self.system = system
+      self.settings = settings
+      self.kinds = kinds
     }
     var testDescription: String {
       let set = settings.map { "\($0.0)=\($0.1)" }
@@ -154,13 +160,17 @@ extension Simulation: Ledgered where S: Holder {
     let end = Instant(microseconds: 20_000_000)
     let chaos = Chaos(
       entry, until: end, settings: what.settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: what.kinds)
-    var losses = 0, staleReads = 0, compared = 0
+    var losses = 0
+    var staleReads = 0
+    var compared = 0
     for seed in UInt64(0)..<12 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       if run.world.isStorm { continue }
-      var world = entry.make(Setup(seed: seed, roster: chaos.roster)), next = 1
+      var world = entry.make(Setup(seed: seed, roster: chaos.roster))
+      var next = 1
       func compare() throws {
-        let (told, truth) = (try Ledger(world), try #require((world as? any Ledgered)?.ledger))
+        let told = try Ledger(world)
+        let truth = try #require((world as? any Ledgered)?.ledger)
         let set = what.settings.map { " --set \($0.0)=\($0.1)" }.joined()
         #expect(
           told == truth, "after \(world.eventCount) events of \(what.system)\(set), seed \(seed)")
@@ -190,14 +200,17 @@ extension Simulation: Ledgered where S: Holder {
 
   /// Few values, so that many writes say the same, and few instants, so that much happens at once.
   @Test(.long) func writesThatAreRefusedOrPendingAndThoseAtOneInstantCountAsTheDefinitionsSay() throws {
-    var lost = 0, stale = 0, changed = 0
+    var lost = 0
+    var stale = 0
+    var changed = 0
     for seed in UInt64(0)..<60 {
       var random = Random(seed: seed, stream: "ledger")
       var roster = stage
       roster.clients.append(Client(name: "d", near: "n2", timeout: .milliseconds(100), tries: 1))
       var world = Simulation(Puppet(), setup: Setup(seed: seed, roster: roster))
       let text = CommandText(roster: roster, schema: world.schema)
-      var script: [String] = [], before: Ledger?
+      var script: [String] = []
+      var before: Ledger?
       func compare() throws {
         let told = try Ledger(world)
         #expect(

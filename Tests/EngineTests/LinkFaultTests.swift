@@ -142,7 +142,8 @@ import Wording
       50ms clock n2 +1s
       60ms heal
       """)
-    let named = world.link(from: NodeID(0), to: NodeID(1)), other = world.link(from: NodeID(1), to: NodeID(2))
+    let named = world.link(from: NodeID(0), to: NodeID(1))
+    let other = world.link(from: NodeID(1), to: NodeID(2))
     // `link all` of the scenario came after that of n1>n2, and names it too.
     #expect(named.delay == .constant(5_000) && named.lossPPM == 10_000)
     #expect(other.delay == .constant(5_000) && other.lossPPM == 0 && !other.isCut && !other.isParted)

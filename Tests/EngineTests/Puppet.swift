@@ -247,7 +247,8 @@ func perform(
 }
 
 struct Refused: Error, Equatable {
-  let line: String, reason: String
+  let line: String
+  let reason: String
 }
 
 extension Simulation where S == Puppet {

@@ -175,7 +175,8 @@ import Testing
 @Suite struct SamplingTests {
   struct Law: Sendable, CustomTestStringConvertible {
     let testDescription: String
-    let mean: Double, deviation: Double
+    let mean: Double
+    let deviation: Double
     let draw: @Sendable (inout Random) -> Double
     /// The probability of at most this value.
     let share: @Sendable (Double) -> Double

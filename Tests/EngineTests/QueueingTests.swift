@@ -15,7 +15,8 @@ import Wording
   struct Law: Sendable, CustomTestStringConvertible {
     enum Measure: Sendable { case sojourn, wait }
     let testDescription: String
-    let station: Station, measure: Measure
+    let station: Station
+    let measure: Measure
     /// The mean in seconds, and the standard error of what three runs of the station's jobs show.
     let mean: (exact: Double, error: Double)
     /// The share of jobs that take at most so many seconds, likewise.
@@ -51,7 +52,8 @@ import Wording
   /// What a run's jobs took, in microseconds, and how many took at most each time of the law.
   struct Tally {
     let law: Law
-    var jobs = 0, sum: Int64 = 0
+    var jobs = 0
+    var sum: Int64 = 0
     private let limits: [Int64]
     private(set) var within: [Int]
     init(_ law: Law) {
@@ -138,7 +140,8 @@ import Wording
   }
 
   @Test(.long, arguments: laws) func theRecursionKeepsTheLawCloselyOverManyMoreJobs(_ law: Law) {
-    var gaps = Random(seed: 4, stream: "gaps"), works = Random(seed: 4, stream: "works")
+    var gaps = Random(seed: 4, stream: "gaps")
+    var works = Random(seed: 4, stream: "works")
     let gap = Distribution.exponential(mean: Double(law.station.gap.inMicroseconds))
     let work = Distribution.exponential(mean: 1_000_000)
     var tally = Tally(law)

@@ -38,7 +38,9 @@ import Wording
     _ line: String, _ reason: String
   ) throws {
     var world = try perform(Self.before, until: "40ms")
-    let digest = world.digest, next = world.nextEventTime, flights = world.flights.map(\.name)
+    let digest = world.digest
+    let next = world.nextEventTime
+    let flights = world.flights.map(\.name)
     let command = try world.line(line).command
     do {
       try world.apply(command, by: .learner)
@@ -49,7 +51,8 @@ import Wording
 
   /// Commands that no text can give, since the parser refuses them before.
   @Test func commandsThatOnlyAProgramCanGiveAreRefusedToo() throws {
-    let n1 = NodeID(0), n2 = NodeID(1)
+    let n1 = NodeID(0)
+    let n2 = NodeID(1)
     let name = MessageName(from: n1, to: n1, kind: "a", number: 1)
     let cases: [(Command, CommandError)] = [
       (.fault(.cut(.one(from: n1, to: n1))), .sameNode(n1)),

@@ -21,7 +21,8 @@ import Wording
   @Test func aCopyGoesItsOwnWayAndLeavesTheOtherAsItWas() throws {
     let early = try perform(script, until: "65ms")
     let digest = early.digest
-    var one = early, two = early
+    var one = early
+    var two = early
     for line in ["op n1 send echo n3 0", "crash n1"] { one.replay(try one.line(line).command, by: .learner) }
     one.run(until: Instant(microseconds: 500_000))
     #expect(early.digest == digest)

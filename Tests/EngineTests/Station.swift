@@ -6,7 +6,8 @@ import Wording
 /// happens to each job.
 struct Station: System {
   /// The mean time from one job to the next, and that of the work on one.
-  var gap = Duration.seconds(2), work = Duration.seconds(1)
+  var gap = Duration.seconds(2)
+  var work = Duration.seconds(1)
   var isWorkEqual = false
   var servers = 1
   var jobs = 100
@@ -44,8 +45,12 @@ struct Station: System {
     var servers: [Int?]
     /// Jobs from this one on wait.
     var next = 0
-    var arrivals: [Int64] = [], works: [Int64] = [], departures: [Int64] = []
-    var present: Int64 = 0, area: Int64 = 0, changed: Int64 = 0
+    var arrivals: [Int64] = []
+    var works: [Int64] = []
+    var departures: [Int64] = []
+    var present: Int64 = 0
+    var area: Int64 = 0
+    var changed: Int64 = 0
 
     static let fields: [NodeField<Place>] = [
       NodeField("arrivals", .list(.int), "when each job came, in microseconds") { list($0.arrivals) },

@@ -15,7 +15,8 @@ import Testing
   /// The lesson at the step where its runs are made.
   private func begin() throws -> (LessonRun, Session) {
     let lesson = try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
-    var run = LessonRun(lesson), session = LessonRun.session(for: lesson)
+    var run = LessonRun(lesson)
+    var session = LessonRun.session(for: lesson)
     run.open(step: "worlds", in: &session)
     return (run, session)
   }

@@ -10,7 +10,8 @@ import Wording
 
 /// What a condition of `split-brain` may name, and its scenario with a cut and two writes.
 private struct Course {
-  let lesson: Lesson, scope: ConditionScope
+  let lesson: Lesson
+  let scope: ConditionScope
   init() throws {
     lesson = try #require(
       LessonText.parse(try lessonText("05-consensus/25-split-brain"), systems: .netsplit).lesson)

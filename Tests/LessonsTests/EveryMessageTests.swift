@@ -121,7 +121,8 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     let expected = try String(contentsOf: file, encoding: .utf8)
     let lines = zip(found.split(separator: "\n"), expected.split(separator: "\n"))
     let first = lines.first { $0 != $1 }
-    let (new, old) = (String(first?.0 ?? ""), String(first?.1 ?? ""))
+    let new = String(first?.0 ?? "")
+    let old = String(first?.1 ?? "")
     #expect(found == expected, "\(new)\ninstead of\n\(old)\nUPDATE_GOLDEN=1 rewrites it")
   }
 

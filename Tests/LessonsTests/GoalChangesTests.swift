@@ -35,7 +35,8 @@ import Wording
   private func changes(_ conditions: [CheckedCondition], _ session: Session) throws -> [[(Instant, Bool)]] {
     var world = Playback(session.scenario)
     var evaluators = conditions.map { Evaluator($0) }
-    var before = [Bool](), found: [[(Instant, Bool)]] = conditions.map { _ in [] }
+    var before = [Bool]()
+    var found: [[(Instant, Bool)]] = conditions.map { _ in [] }
     func compare() {
       let now = evaluators.indices.map { index in
         evaluators[index].observe(world.world)
@@ -73,7 +74,8 @@ import Wording
     _ = run
     let part = try #require(LessonRun(lesson).changes(ofGoal: "g1", in: session)?.last)
     #expect(!part.holds && part.asked == nil)
-    let (first, last) = (try #require(part.first), try #require(part.last))
+    let first = try #require(part.first)
+    let last = try #require(part.last)
     #expect(first.holds && first.instant == Instant.zero + .seconds(1))
     #expect(!last.holds && last.instant == Instant.zero + .seconds(3))
     let record = try #require(last.record)

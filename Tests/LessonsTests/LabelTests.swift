@@ -93,7 +93,9 @@ import Testing
       run.note(JudgedClaim(.label(EventLabel(a, b, .before)), isRight: isRight))
       run.note(verb: "label", in: &session)
     }
-    let (a, b, c) = (EventName("n1", 1), EventName("n1", 2), EventName("n2", 1))
+    let a = EventName("n1", 1)
+    let b = EventName("n1", 2)
+    let c = EventName("n2", 1)
     say(a, b, false)
     say(a, b, true)
     say(b, a, true)

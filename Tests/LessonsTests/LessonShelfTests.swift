@@ -201,7 +201,8 @@ final class TemporaryFolder {
     let title = try #require(LessonText.parse(text, systems: .netsplit).lesson).header.title
     #expect(shelf("en").entries.map(\.header?.title) == [title, "On other"])
     // One that is wrong is listed by the original, and refused when it is opened.
-    let french = shelf("fr"), path = "\(folder.path)/here/lessons/1.fr.md"
+    let french = shelf("fr")
+    let path = "\(folder.path)/here/lessons/1.fr.md"
     #expect(french.entries.map(\.header?.title) == [title, "On other"])
     #expect(french.problems == ["\(path):3:7: the file name says that the language is fr"])
     #expect {

@@ -14,7 +14,8 @@ import Wording
     var session: Session
     init(_ path: String) throws {
       let lesson = try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
-      (run, session) = (LessonRun(lesson), LessonRun.session(for: lesson))
+      run = LessonRun(lesson)
+      session = LessonRun.session(for: lesson)
       run.open(step: nil, in: &session)
     }
     /// Goes on, everything right, until the page is in that step and `isThere` holds.

@@ -108,10 +108,12 @@ import Testing
   @Test(.long, arguments: 1...50 as ClosedRange<UInt64>)
   func twoMachinesHaveTheSameAnswersAfterMerging(_ seed: UInt64) {
     let common = Self.drawn(seed, changes: 40)
-    var here = common, there = common
+    var here = common
+    var there = common
     here.merge(Self.drawn(seed + 1000, changes: 30))
     there.merge(Self.drawn(seed + 2000, changes: 30))
-    var both = here, other = there
+    var both = here
+    var other = there
     both.merge(there)
     other.merge(here)
     func lines(_ progress: Progress) -> [String] { progress.answers.map { "\($0)" }.sorted() }
@@ -222,7 +224,8 @@ import Testing
   private static func mutated(_ text: String, _ random: inout Random) -> String {
     var bytes = Array(text.utf8)
     for _ in 0...random.below(3) where !bytes.isEmpty {
-      let place = Int(random.below(Int64(bytes.count))), other = Int(random.below(Int64(bytes.count)))
+      let place = Int(random.below(Int64(bytes.count)))
+      let other = Int(random.below(Int64(bytes.count)))
       switch random.below(5) {
       case 0: bytes[place] = UInt8(random.below(256))
       case 1: bytes.remove(at: place)

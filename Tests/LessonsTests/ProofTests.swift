@@ -7,7 +7,8 @@ import Testing
 /// Lessons that were sound until somebody changed one thing: the proof names that thing and nothing else.
 @Suite struct ProofTests {
   struct Mutant: Sendable, CustomTestStringConvertible {
-    let name: String, path: String
+    let name: String
+    let path: String
     let changes: [(String, String)]
     /// What fails: the text of each finding begins and ends like this. "…" stands for any label.
     let failures: [(String, String)]

@@ -34,7 +34,9 @@ import Testing
     let variant = Self.variant(rung: rung)
     let changed = variant.question
     let words = Renaming.words(of: changed.prompt).map(\.text)
-    let letter = String(words[0].prefix(1)), west = words[4].lowercased(), east = words[8]
+    let letter = String(words[0].prefix(1))
+    let west = words[4].lowercased()
+    let east = words[8]
     let capital = west.prefix(1).uppercased() + west.dropFirst()
     #expect(letter != "n")
     #expect(

@@ -112,8 +112,10 @@ private func translated(
 /// A lesson with every text that can be translated taken out of it: what a translation must not touch.
 private func skeleton(_ lesson: Lesson) -> Lesson {
   var out = lesson
-  (out.header.title, out.header.lang) = ("", "")
-  (out.header.subtitle, out.header.summary) = ("", "")
+  out.header.title = ""
+  out.header.lang = ""
+  out.header.subtitle = ""
+  out.header.summary = ""
   for step in out.steps.indices {
     out.steps[step].title = ""
     for block in out.steps[step].blocks.indices {
@@ -127,7 +129,10 @@ private func skeleton(_ content: Block.Content) -> Block.Content {
     var out = question
     out.prompt = ""
     out.variants = []
-    for index in out.options.indices { (out.options[index].text, out.options[index].reason) = ("", "") }
+    for index in out.options.indices {
+      out.options[index].text = ""
+      out.options[index].reason = ""
+    }
     return out
   }
   func bare(_ goal: Goal) -> Goal {
@@ -137,7 +142,8 @@ private func skeleton(_ content: Block.Content) -> Block.Content {
   }
   switch content {
   case .say(var paragraph):
-    (paragraph.spans, paragraph.wordCount) = ([], 0)
+    paragraph.spans = []
+    paragraph.wordCount = 0
     return .say(paragraph)
   case .predict(let question): return .predict(bare(question))
   case .quiz(let question): return .quiz(bare(question))
@@ -184,8 +190,8 @@ private func texts(_ lesson: Lesson) -> [String] {
   @Test func everythingThatIsReadIsTranslatedAndNothingElseChanges() throws {
     let (lesson, problems, missing) = try translated(german)
     #expect(problems == [] && missing == [])
-    let german = try #require(lesson),
-      english = try #require(LessonText.parse(original, systems: .netsplit).lesson)
+    let german = try #require(lesson)
+    let english = try #require(LessonText.parse(original, systems: .netsplit).lesson)
     #expect(
       texts(german) == [
         "Ein Spielzeug", "Fang hier an", "{n1.received} und `n1` in **Worten**.", "Noch mehr Worte.",
@@ -246,8 +252,8 @@ private func texts(_ lesson: Lesson) -> [String] {
         "10:1: 1 of 2 labels of \"goal g1\" are translated",
         "13:1: 1 of 2 sentences of \"watch\" are translated", "16:1: 1 of 2 hints are translated",
       ])
-    let old = try texts(#require(LessonText.parse(original, systems: .netsplit).lesson)),
-      new = try texts(#require(lesson))
+    let old = try texts(#require(LessonText.parse(original, systems: .netsplit).lesson))
+    let new = try texts(#require(lesson))
     let changed = zip(old, new).filter { $0 != $1 }.map(\.1)
     #expect(changed == ["Eine Frage", "Was nun?", "n2 ist aus", "Siehst du?", "Schau hin."])
   }

@@ -4,7 +4,8 @@ import Testing
 @testable import Sessions
 
 @Suite struct BranchesTests {
-  let crash = Command.fault(.crash(NodeID(0), .plain)), heal = Command.fault(.heal)
+  let crash = Command.fault(.crash(NodeID(0), .plain))
+  let heal = Command.fault(.heal)
   let restart = Command.fault(.restart(NodeID(0)))
 
   @Test func actingInThePastCutsTheFutureAndOneUndoBringsItBack() {

@@ -80,7 +80,8 @@ import Wording
       #expect(oracle.world.digest == before)
       let everything = try #require(oracle.observer as? Everything)
       for what in everything.texts.keys {
-        let found = session.lastChange(of: what), wanted = everything.seen[what]
+        let found = session.lastChange(of: what)
+        let wanted = everything.seen[what]
         #expect(
           found?.instant == wanted?.instant && found?.records.upperBound == wanted?.count,
           "\(what) at \(second) s of netsplit run \(system) --seed \(seed) --faults \(seed) --until 40s")

@@ -42,7 +42,8 @@ import Wording
       let world = Playback(playing: run).world
       times.formUnion((0..<world.traceCount).map { world.traceEvent($0).time })
     }
-    var a = Playback(left.scenario), b = Playback(right.scenario)
+    var a = Playback(left.scenario)
+    var b = Playback(right.scenario)
     var seen = (0, 0)
     for time in times.sorted() {
       a.run(left.commands, to: Position(time))
@@ -129,13 +130,15 @@ import Wording
     session.advance(by: .seconds(2))
     try session.submit(.fault(.crash(NodeID(0), .plain)))
     session.advance(by: .seconds(1))
-    let first = session.branches.commands, end = session.end
+    let first = session.branches.commands
+    let end = session.end
     session.seek(to: Instant(microseconds: 1_000_000))
     try session.submit(.fault(.crash(NodeID(1), .plain)))
     session.advance(by: .milliseconds(500))
     try session.submit(.fault(.restart(NodeID(1))))
     session.advance(by: .seconds(4))
-    let second = session.branches.commands, later = session.end
+    let second = session.branches.commands
+    let later = session.end
     #expect(session.branches.number == 2 && session.branches.count == 2 && session.branchName == "main/2")
     #expect(session.branches.fork?.instant == Instant(microseconds: 1_000_000))
     #expect(session.switchBranch(toNext: false) == true)

@@ -70,17 +70,20 @@ import Testing
 
   @Test(arguments: [UInt64(1), 2, 3, 4, 5, 6])
   func `there is a right order exactly when the checker finds one`(_ seed: UInt64) throws {
-    var random = Random(seed: seed, stream: "orders"), verdicts: Set<Verdict> = []
+    var random = Random(seed: seed, stream: "orders")
+    var verdicts: Set<Verdict> = []
     for _ in 0..<8 {
       let clients = ["kim", "lee", "sam"]
       var lines = ["set mode \(random.below(2) == 0 ? "local" : "majority")"]
       for number in 0..<5 {
-        let client = clients[Int(random.below(3))], time = 500 + random.below(5_000)
+        let client = clients[Int(random.below(3))]
+        let time = 500 + random.below(5_000)
         let request = random.below(2) == 0 ? "read dose" : "write dose \(number)"
         lines.append("\(time)ms op \(client) \(request)")
       }
       lines.append("2s partition n1 n3 | n2 sam")
-      let world = try play(lines, seed: seed), judge = OrderJudge(world)
+      let world = try play(lines, seed: seed)
+      let judge = OrderJudge(world)
       let verdict = Linearizability.check(world.history, of: world).1.verdict
       let found = orders(Array(judge.operations.indices)).contains { judge.flaw(of: .order($0)) == nil }
       #expect(found == (verdict == .ok), "\(lines)")

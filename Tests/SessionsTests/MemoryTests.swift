@@ -21,7 +21,8 @@ private struct Hoard: System {
     enum Message: String, CaseIterable, NamedKinds { case none }
     enum Timer: String, CaseIterable, NamedKinds { case tick }
     /// One list that is kept many times takes the memory of the test only once.
-    var list: [Int], lists: [[Int]] = []
+    var list: [Int]
+    var lists: [[Int]] = []
     static let fields: [NodeField<Keeper>] = [
       NodeField("lists", .int, "how many it has") { .int($0.lists.count) }
     ]

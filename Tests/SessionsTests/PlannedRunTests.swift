@@ -22,7 +22,8 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
       let plan = try chaos.plan(seed)
       #expect(try plan == chaos.plan(seed))
       #expect(try plan != chaos.plan(seed + 1))
-      let one = chaos.play(plan, seed: seed), two = chaos.play(plan, seed: seed)
+      let one = chaos.play(plan, seed: seed)
+      let two = chaos.play(plan, seed: seed)
       #expect(one.world.digest == two.world.digest && one.commands == two.commands)
     }
   }
@@ -65,7 +66,9 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
   @Test func clientsAskWithFewKeysAndEveryWriteHasItsOwnValue() throws {
     let chaos = try chaos("replicated-kv")
     let plan = try chaos.plan(3)
-    var values: [String] = [], keys: Set<String> = [], late: Set<NodeID> = []
+    var values: [String] = []
+    var keys: Set<String> = []
+    var late: Set<NodeID> = []
     for step in plan.steps {
       guard case .command(.call(let id, let words)) = step.content else { continue }
       keys.insert(words[1].text)

@@ -42,7 +42,8 @@ import Testing
     let recording = result.recording
     #expect(recording.lesson == LessonStep(lesson: "split-brain", step: "break"))
     #expect(recording.runs.map(\.name) == ["alone", "majority"])
-    let alone = recording.runs[0], majority = recording.runs[1]
+    let alone = recording.runs[0]
+    let majority = recording.runs[1]
     #expect(alone.commands.map(\.position) == [at(4_000), at(5_000), at(6_000, 2), at(9_000)])
     #expect(alone.end == at(12_000) && alone.digest?.bits == 0x9f3c_61d2_a07b_e845)
     #expect(alone.scenario.script.count == 2)

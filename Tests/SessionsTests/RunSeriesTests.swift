@@ -18,7 +18,8 @@ import Wording
     var world = try world(name, seed: seed)
     let text = CommandText(roster: world.roster, schema: world.schema)
     let clients = world.roster.clients.map(\.name)
-    let (a, b) = (try #require(clients.first), try #require(clients.last))
+    let a = try #require(clients.first)
+    let b = try #require(clients.last)
     let lines = [
       "op \(a) write cart book", "op \(b) read cart", "partition n1 | n2 n3", "op \(a) write cart pen",
       "op \(b) write cart lamp", "crash n2", "op \(b) read cart", "heal", "restart n2", "op \(a) read cart",

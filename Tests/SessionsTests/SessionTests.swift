@@ -117,13 +117,15 @@ import Wording
     session.advance(by: .seconds(1))
     try submit("restart n2", to: &session)
     session.advance(by: .seconds(2))
-    let future = portrait(session.world), run = session.run
+    let future = portrait(session.world)
+    let run = session.run
     session.seek(to: Instant.zero + .milliseconds(2_500))
     #expect(!session.isAtEdge)
     try submit("crash n3", to: &session)
     #expect(session.isAtEdge && session.run.commands.count == 2)
     session.advance(by: .seconds(4))
-    let other = portrait(session.world), fork = session.run
+    let other = portrait(session.world)
+    let fork = session.run
     #expect(session.undo() == true)
     #expect(session.run.commands == run.commands && session.run.end == run.end)
     #expect(
@@ -152,7 +154,8 @@ import Wording
     let rule = try session.text.parse("set rule majority")
     let majority = Session.replay(alone, as: "majority", with: rule)
     #expect(majority.commands == alone.commands && majority.scenario.seed == alone.scenario.seed)
-    let world = Playback(playing: majority).world, first = Playback(playing: alone).world
+    let world = Playback(playing: majority).world
+    let first = Playback(playing: alone).world
     #expect(world.parameters.first { $0.name == "rule" }?.value == .text("majority"))
     #expect(world.now == alone.end.instant && world.digest != first.digest)
     // Once more with the first rule: its setting comes in place of the other.
@@ -181,7 +184,8 @@ import Wording
     let lines = [RecordingText.header] + session.takeLines()
     let read = try RecordingText.read(lines.joined(separator: "\n") + "\n", systems: .netsplit).recording
     #expect(read.runs.map(\.name) == ["main", "other"])
-    let kept = try #require(read.bookmarks.first), bookmark = session.bookmarks[0]
+    let kept = try #require(read.bookmarks.first)
+    let bookmark = session.bookmarks[0]
     #expect(kept.commands == bookmark.commands && kept.end == bookmark.end && read.bookmarks.count == 1)
     #expect(kept.scenario.script == bookmark.scenario.script)
     #expect(kept.scenario.roster == bookmark.scenario.roster)

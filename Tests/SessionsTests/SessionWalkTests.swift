@@ -33,7 +33,8 @@ import Wording
   @Test(.long, arguments: 0..<6)
   func everyCutOfTheRecordingOfAWalkIsResumedWhereItWas(seed: Int) throws {
     var walk = try Walk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed))
-    var lines = [RecordingText.header], states: [(lines: Int, run: Run)] = []
+    var lines = [RecordingText.header]
+    var states: [(lines: Int, run: Run)] = []
     for _ in 0..<40 {
       walk.act()
       walk.session.noteReached()

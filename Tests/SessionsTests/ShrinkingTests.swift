@@ -44,7 +44,8 @@ import Wording
 
   @Test(.long) func timesAreRoundedAndTheEndComesEarly() throws {
     let chaos = try chaos("heartbeat-failover", [alone])
-    var rounded = 0, all = 0
+    var rounded = 0
+    var all = 0
     for violation in try violations(chaos, 0..<6) {
       let script = try #require(Shrinking(violation, of: chaos)).script
       let end = try #require(script.until).instant

@@ -36,7 +36,9 @@ private func portrait(_ flight: MessageView) -> String {
 
 /// Counts what it sees, and notices when an event is missed or seen twice.
 struct Witness: Observer, Equatable {
-  var looks = 0, events = -1, gaps = 0
+  var looks = 0
+  var events = -1
+  var gaps = 0
   var pauseAt = -1
   mutating func observe(_ world: any World) {
     looks += 1
@@ -123,7 +125,8 @@ struct Walk {
 
   /// A command that may well be refused.
   private mutating func command() -> Command {
-    let node = NodeID(below(3)), other = NodeID((node.index + 1) % 3)
+    let node = NodeID(below(3))
+    let other = NodeID((node.index + 1) % 3)
     if below(4) == 0, let flight = session.world.flights.first {
       let faults: [Fault] = [
         .hold(flight.name), .release(flight.name), .drop(flight.name), .deliver(flight.name),
@@ -159,7 +162,8 @@ struct Walk {
 
   private mutating func submit() {
     let command = command()
-    let position = session.run.end, before = portrait(session.world)
+    let position = session.run.end
+    let before = portrait(session.world)
     story.append("\(session.now.microseconds)us \(session.text.print(command))")
     do { try session.submit(command) } catch {
       story.append("refused")
@@ -210,7 +214,8 @@ struct Walk {
   /// What differs between the session and a fresh run to the same place.
   func difference() throws -> String? {
     let fresh = try fresh()
-    let ours = portrait(session.world), theirs = portrait(fresh.world)
+    let ours = portrait(session.world)
+    let theirs = portrait(fresh.world)
     if let index = ours.indices.first(where: { $0 >= theirs.count || ours[$0] != theirs[$0] }) {
       return "\(ours[index]), a fresh run: \(index < theirs.count ? theirs[index] : "-")"
     }

@@ -20,7 +20,8 @@ import Testing
     #expect((90...150).contains(count))
   }
   @Test func `a breaker loses films until it opens, and then spares the service`() throws {
-    let early = try outage("bulkhead off", until: "12s"), late = try outage("bulkhead off")
+    let early = try outage("bulkhead off", until: "12s")
+    let late = try outage("bulkhead off")
     #expect(failed(early) > 15)
     #expect(failed(late) == failed(early))
     #expect(number(late.field("recs", "busy")) <= 2)

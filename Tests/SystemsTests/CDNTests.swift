@@ -22,7 +22,9 @@ import Wording
     #expect(milliseconds(world.field("tokyo", "wait")) == 119)
   }
   @Test func `a twentieth of the videos serves more than four of five viewers`() {
-    var cache = CDN.LRUCache(), random = Random(seed: 1, stream: "viewers"), hits = 0
+    var cache = CDN.LRUCache()
+    var random = Random(seed: 1, stream: "viewers")
+    var hits = 0
     for _ in 0..<5_000 {
       let video = CDN.Video.film(&random)
       if cache[video] != nil { hits += 1 }

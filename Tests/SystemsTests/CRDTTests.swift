@@ -37,7 +37,8 @@ import Wording
 
   @Test func `a set keeps an addition that no removal has seen, and a clock can lose it`() throws {
     let script = "100ms op ann add milk\n2100ms op ann remove milk\n2200ms op ben add milk"
-    let milk = Value.list([.text("milk")]), nothing = Value.list([])
+    let milk = Value.list([.text("milk")])
+    let nothing = Value.list([])
     for (type, clock, value) in [
       ("or-set", "", milk), ("lww-set", "", milk), ("or-set", "clock n2 -1s\n", milk),
       ("lww-set", "clock n2 -1s\n", nothing),

@@ -23,9 +23,11 @@ import Workloads
   }
 
   struct Case: Sendable, CustomTestStringConvertible {
-    let system: String, settings: [(String, Value)]
+    let system: String
+    let settings: [(String, Value)]
     init(_ system: String, _ settings: (String, Value)...) {
-      (self.system, self.settings) = (system, settings)
+      self.system = system
+      self.settings = settings
     }
     var testDescription: String { ([system] + settings.map { "\($0.0)=\($0.1)" }).joined(separator: " ") }
   }
@@ -38,7 +40,8 @@ import Workloads
     ]) func aSystemKeepsItsPromisesUnderEveryFaultThatItClaimsToSurvive(_ what: Case) throws
   {
     let chaos = try Self.chaos(what.system, what.settings)
-    var faults = 0, acknowledged = 0
+    var faults = 0
+    var acknowledged = 0
     for seed in UInt64(0)..<60 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       let violations = RunVerdict(of: run.world, demandsProgress: true).violations
@@ -166,7 +169,8 @@ import Workloads
   @Test func aKindThatIsTakenAwayLeavesTheStepsOfTheOthersAsTheyWere() throws {
     var compared = 0
     for seed in UInt64(0)..<20 {
-      let whole = try plan(seed), part = try plan(seed, kinds: FaultKind.allCases.filter { $0 != .slow })
+      let whole = try plan(seed)
+      let part = try plan(seed, kinds: FaultKind.allCases.filter { $0 != .slow })
       guard whole.kinds.contains(.slow), whole.kinds.count > 1 else { continue }
       let rest = whole.steps.filter { step in
         if case .command(.fault(.slow)) = step.content { false } else { true }

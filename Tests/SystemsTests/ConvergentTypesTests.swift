@@ -29,7 +29,8 @@ import Testing
     of start: State, _ change: (inout State, NodeID, inout Random) -> Void
   ) {
     for seed in UInt64(0)..<200 {
-      let all = copies(of: start, seed: seed, change), (a, b, c) = (all[0], all[1], all[2])
+      let all = copies(of: start, seed: seed, change)
+      let (a, b, c) = (all[0], all[1], all[2])
       #expect(merged(a, b) == merged(b, a), "commutative, seed \(seed)")
       #expect(merged(merged(a, b), c) == merged(a, merged(b, c)), "associative, seed \(seed)")
       #expect(merged(a, a) == a, "idempotent, seed \(seed)")

@@ -28,7 +28,8 @@ import Testing
   private static func play(
     _ entry: SystemEntry, _ rules: [String], _ example: String, deliversCopy: Bool
   ) throws -> [[Field]]? {
-    let roster = entry.schema.roster(), text = CommandText(roster: roster, schema: entry.schema)
+    let roster = entry.schema.roster()
+    let text = CommandText(roster: roster, schema: entry.schema)
     guard let client = roster.clients.first?.name else { return nil }
     var world = entry.make(Setup(seed: 5, roster: roster))
     for rule in rules { try world.apply(text.parse(rule), by: .script) }

@@ -30,7 +30,11 @@ import Wording
   /// The figures of the course, for disks that break independently: 2 of 100 in a year.
   @Test(arguments: [(1, 6, 1.7), (2, 6, 6.3), (3, 6, 10.9), (3, 7 * 24, 8.1)])
   func `copies and quick repairs multiply the nines`(_ copies: Int, _ hours: Int, _ nines: Double) {
-    let found = odds { ($0.copies, $0.repair, $0.fire) = (copies, .seconds(hours * 3_600), 0) }
+    let found = odds {
+      $0.copies = copies
+      $0.repair = .seconds(hours * 3_600)
+      $0.fire = 0
+    }
     #expect(found.nines == nines)
   }
   @Test func `with eleven nines, ten million photos lose one in nine thousand years`() {
@@ -79,10 +83,14 @@ import Wording
       $0 + number("lost", in: try service(script, seed: $1, until: "\(12 * what.years)s"))
     }
     var settings = Durability()
-    (settings.copies, settings.needed, settings.afr, settings.fire) = (what.copies, what.needed, what.afr, 0)
+    settings.copies = what.copies
+    settings.needed = what.needed
+    settings.afr = what.afr
+    settings.fire = 0
     settings.repair = .seconds(what.days * 86_400)
     let kept = 1 - Durability.Odds(of: settings, buildings: 3).yearlyLoss
-    let expected = 1 - (0..<what.years).reduce(1.0) { all, _ in all * kept }, found = Double(lost) / (4 * 160)
+    let expected = 1 - (0..<what.years).reduce(1.0) { all, _ in all * kept }
+    let found = Double(lost) / (4 * 160)
     #expect(abs(found - expected) < 0.06, "lost \(found), expected \(expected)")
   }
   @Test(.long) func `fires take all photos of one building as often as the chain says`() throws {

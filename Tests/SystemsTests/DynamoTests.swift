@@ -34,7 +34,8 @@ import Wording
     let fewer = HashRing(nodes: Array(nodes.dropLast()), virtualNodes: 64)
     var moved = 0
     for key in (0..<2_000).map({ "key \($0)" }) {
-      let (before, after) = (all.nodes(after: key), fewer.nodes(after: key))
+      let before = all.nodes(after: key)
+      let after = fewer.nodes(after: key)
       #expect(before.filter { $0 != nodes[9] } == after)
       if before[0] != after[0] { moved += 1 }
     }

@@ -23,7 +23,8 @@ import Wording
 
   @Test func `a client is told ok when all copies have its record`() throws {
     let world = try world("1s op user append 1 ana\n2s op user append 1 ben\n3s op user read 1")
-    let operation = world.history[0], returned = try #require(operation.returned)
+    let operation = world.history[0]
+    let returned = try #require(operation.returned)
     // User, app, master, app, three servers, the first of them again, app, user: 7 times 10 ms, twice 1 ms.
     #expect(returned - operation.invoked == .milliseconds(72), "\(world.story)")
     #expect(world.history[2].output == .list([.text("ana"), .text("ben")]))

@@ -60,11 +60,16 @@ import Wording
       1600ms op q tell p
       """, until: "5s")
     // Asking takes an event of the node, and so does each send. The figure's events are these:
-    let p1 = try event("p", 3, in: world), p2 = try event("p", 4, in: world)
-    let p3 = try event("p", 5, in: world), p4 = try event("p", 6, in: world)
-    let q1 = try event("q", 3, in: world), q2 = try event("q", 4, in: world)
-    let q3 = try event("q", 5, in: world), q4 = try event("q", 7, in: world)
-    let q5 = try event("q", 9, in: world), r4 = try event("r", 2, in: world)
+    let p1 = try event("p", 3, in: world)
+    let p2 = try event("p", 4, in: world)
+    let p3 = try event("p", 5, in: world)
+    let p4 = try event("p", 6, in: world)
+    let q1 = try event("q", 3, in: world)
+    let q2 = try event("q", 4, in: world)
+    let q3 = try event("q", 5, in: world)
+    let q4 = try event("q", 7, in: world)
+    let q5 = try event("q", 9, in: world)
+    let r4 = try event("r", 2, in: world)
     func order(_ a: TraceEvent, _ b: TraceEvent) -> CausalOrder {
       Causality(world, from: a.index, to: b.index).order(a.index, b.index)
     }
@@ -88,7 +93,9 @@ import Wording
     let events = (0..<world.traceCount).map(world.traceEvent)
     let counted = zip(events.filter { $0.node != nil }, log.rows).filter { $0.0.isCounted }
     let causality = Causality(events)
-    var before = 0, concurrent = 0, numbersLie = 0
+    var before = 0
+    var concurrent = 0
+    var numbersLie = 0
     for (event, row) in counted {
       let past = causality.cones(of: event.index).past
       guard case .clock(let vector) = row[4] else { continue }

@@ -12,7 +12,8 @@ import Testing
   /// Source: github.com/RJ/ketama, ketama.c and ketama.servers; the homes are those that its ketama_test
   /// prints for the keys "0" to "11".
   @Test func `it finds the same homes as ketama where it has the same places`() {
-    let memory = [600, 300, 200, 350, 1000, 800, 950, 100], whole = Float(memory.reduce(0, +))
+    let memory = [600, 300, 200, 350, 1000, 800, 950, 100]
+    let whole = Float(memory.reduce(0, +))
     let tokens = memory.enumerated().flatMap { index, size in
       let digests = Int(Double(Float(size) / whole) * 40 * 8)
       return (0..<digests).flatMap { number in
@@ -35,9 +36,11 @@ import Testing
   func `the more places a server has, the nearer is the fullest one to the mean`(
     _ places: Int, _ expected: Double
   ) {
-    let samples = 1_000, rings = 120
+    let samples = 1_000
+    let rings = 120
     let most = (0..<rings).map { number in
-      let nodes = (0..<5).map { NodeID(number * 5 + $0) }, ring = HashRing(nodes: nodes, virtualNodes: places)
+      let nodes = (0..<5).map { NodeID(number * 5 + $0) }
+      let ring = HashRing(nodes: nodes, virtualNodes: places)
       var counts = Array(repeating: 0, count: 5)
       for sample in 0..<samples {
         let place = UInt64.max / UInt64(samples) * UInt64(sample)
@@ -73,7 +76,10 @@ private enum MD5 {
     }
     block += [UInt32(text.utf8.count * 8), 0]
     let start: [UInt32] = [0x6745_2301, 0xefcd_ab89, 0x98ba_dcfe, 0x1032_5476]
-    var (a, b, c, d) = (start[0], start[1], start[2], start[3])
+    var a = start[0]
+    var b = start[1]
+    var c = start[2]
+    var d = start[3]
     for step in 0..<64 {
       let (mix, place): (UInt32, Int) =
         switch step / 16 {
@@ -83,8 +89,12 @@ private enum MD5 {
         default: (c ^ (b | ~d), 7 * step % 16)
         }
       let constant = UInt32(abs(sin(Double(step + 1))) * 4_294_967_296)
-      let sum = a &+ mix &+ constant &+ block[place], shift = shifts[step / 16][step % 4]
-      (a, d, c, b) = (d, c, b, b &+ (sum << shift | sum >> (32 - shift)))
+      let sum = a &+ mix &+ constant &+ block[place]
+      let shift = shifts[step / 16][step % 4]
+      a = d
+      d = c
+      c = b
+      b = b &+ (sum << shift | sum >> (32 - shift))
     }
     return zip(start, [a, b, c, d]).map { $0 &+ $1 }
   }

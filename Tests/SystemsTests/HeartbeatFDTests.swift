@@ -74,7 +74,8 @@ import Wording
     }
   }
   @Test func theLongerTheTimeoutTheFewerMistakesAndTheLaterACrashIsFound() throws {
-    var wrong: [Int] = [], times: [Value] = []
+    var wrong: [Int] = []
+    var times: [Value] = []
     for timeout in ["300ms", "600ms", "1200ms", "5s"] {
       let end = try play(
         "heartbeat-fd", seed: 4, Self.lesson + "\nset timeout \(timeout)\n59s crash n3", until: "70s")

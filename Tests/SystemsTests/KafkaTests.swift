@@ -27,7 +27,8 @@ import Wording
 
   @Test func `with acks all, a client is told ok when all in-sync replicas have its record`() throws {
     let world = try world("1100ms op producer send ana 20", until: "2s")
-    let operation = try #require(world.operation(by: "producer")), returned = try #require(operation.returned)
+    let operation = try #require(world.operation(by: "producer"))
+    let returned = try #require(operation.returned)
     // 1 ms to n1, 10 ms to the followers, 10 ms until they ask for more, and 1 ms back.
     #expect(returned - operation.invoked == .milliseconds(22), "\(world.story)")
     #expect(place("HW", in: world) == .int(1))

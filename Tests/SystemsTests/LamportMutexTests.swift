@@ -142,7 +142,8 @@ import Wording
   @Test(.long) func thePromisesStandUnderEveryFaultThatTheyClaimToSurvive() throws {
     let entry = try Catalog.netsplit.entry(named: "gossip-trio")
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000))
-    var faults = 0, entered = 0
+    var faults = 0
+    var entered = 0
     for seed in UInt64(0)..<30 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       let violations = RunVerdict(of: run.world, demandsProgress: true).violations

@@ -35,7 +35,8 @@ import Wording
 
   @Test func `a lease ends by itself, so a crashed worker stops the others only for that long`() throws {
     let script = "1s op worker1 add nuts\n1100ms crash worker1\n1700ms op worker2 add aspirin"
-    let before = try world(script, until: "4009ms"), after = try world(script, until: "4011ms")
+    let before = try world(script, until: "4009ms")
+    let after = try world(script, until: "4011ms")
     #expect(before.field("lock", "holder") == .text("worker1") && after.field("lock", "holder") == Value.none)
     #expect(try lines(world(script, until: "5s")) == "[aspirin]")
   }

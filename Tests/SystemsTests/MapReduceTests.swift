@@ -40,7 +40,8 @@ import Wording
   }
 
   @Test func `six equal workers need five rounds of two seconds`() throws {
-    let world = try run(), time = try #require(jobTime(world))
+    let world = try run()
+    let time = try #require(jobTime(world))
     #expect(abs(time - 10) < 0.5, "\(time) s")
     #expect(tasks(world).count == 30, "no task runs twice")
   }
@@ -58,7 +59,8 @@ import Wording
 
   @Test func `map tasks that a lost worker has finished run again, because their counts are lost`() throws {
     let world = try run("7s crash w5", until: "40s")
-    let lost = tasks(world).filter { $0.worker == "w5" }, again = tasks(world).filter(\.isAgain)
+    let lost = tasks(world).filter { $0.worker == "w5" }
+    let again = tasks(world).filter(\.isAgain)
     #expect(lost.count == 4 && lost.allSatisfy { $0.state == "lost" }, "\(lost)")
     #expect(Set(again.map(\.task)) == Set(lost.dropLast().map(\.task)), "\(again)")
     #expect(world.global("right") == .bool(true))

@@ -31,7 +31,8 @@ import Wording
   @Test(.long) func threeImmediateRetriesKeepTheGoodputAtZeroForTheRemaining77Seconds() throws {
     for seed in UInt64(1)...(isSweep ? 20 : 1) {
       let world = try Self.stalled(seed: seed, until: "90s")
-      let goodput = world.series("goodput"), offered = world.series("offered")
+      let goodput = world.series("goodput")
+      let offered = world.series("offered")
       #expect(goodput.count >= 90 && goodput[13..<90].allSatisfy { $0 == 0 }, "seed \(seed): \(goodput)")
       #expect(goodput[2..<10].reduce(0, +) > 500, "seed \(seed): it was healthy before")
       // Every caller is there four times over.
@@ -55,7 +56,8 @@ import Wording
       let world = try Self.stalled("budget on", seed: seed, until: isSweep ? "70s" : "45s")
       return try #require(Self.recovery(world), "seed \(seed)")
     }
-    let count = Double(seconds.count), mean = Double(seconds.reduce(0, +)) / count
+    let count = Double(seconds.count)
+    let mean = Double(seconds.reduce(0, +)) / count
     #expect(abs(mean - 16) < 3 * 5 / count.squareRoot(), "from seed 1 on: \(seconds)")
   }
   /// A full queue is work for 0.8 s on average. In a few runs of a hundred it is work for more than the 1 s
@@ -94,7 +96,8 @@ import Wording
   }
   @Test func theServerWorksForCallersThatHaveLeft() throws {
     let world = try Self.stalled("max_retries 0")
-    let goodput = world.series("goodput"), wasted = world.series("wasted")
+    let goodput = world.series("goodput")
+    let wasted = world.series("wasted")
     #expect(goodput[13..<17].allSatisfy { $0 == 0 })
     #expect(wasted[13..<17].allSatisfy { $0 > 70 }, "\(wasted)")
     // It does its hundred a second, and takes itself for healthy.
@@ -103,27 +106,32 @@ import Wording
   @Test func aCallerTriesNoMoreOftenThanItMay() throws {
     for retries in [0, 1, 3] {
       let world = try Self.stalled("max_retries \(retries)", until: "18s")
-      let offered = world.series("offered").reduce(0, +), again = Self.number("retries", world)
+      let offered = world.series("offered").reduce(0, +)
+      let again = Self.number("retries", world)
       #expect(again <= (offered - again) * retries && (retries == 0) == (again == 0))
     }
   }
   @Test func theBudgetPaysForOneRetryInTenCallers() throws {
     let world = try Self.stalled("budget on")
-    let offered = world.series("offered").reduce(0, +), retries = Self.number("retries", world)
+    let offered = world.series("offered").reduce(0, +)
+    let retries = Self.number("retries", world)
     #expect(retries > 20 && retries * 10 <= offered - retries, "\(retries) of \(offered)")
   }
   @Test func whatWaitsWhileTheServerStandsIsCountedThenAndAfterwards() throws {
-    let during = try Self.stalled("max_retries 0", until: "13s"), offered = during.series("offered")
+    let during = try Self.stalled("max_retries 0", until: "13s")
+    let offered = during.series("offered")
     let queue = during.series("queue")
     try #require(queue.count >= 13 && queue[12] > 200, "\(queue)")
     for second in 10..<13 {
-      let came = offered[second], more = queue[second] - queue[second - 1]
+      let came = offered[second]
+      let more = queue[second] - queue[second - 1]
       #expect(abs(more - came) <= 2, "in second \(second) \(came) came, and \(more) more wait")
     }
     // Just before the end of the stall: afterwards the past is the same.
     let before = try play("queue-server", "set queue_cap 0\n10s freeze server for 3s", until: "12999ms")
     let after = try play("queue-server", "set queue_cap 0\n10s freeze server for 3s", until: "15s")
-    let waiting = Self.number("queue", before), noted = after.series("queue")
+    let waiting = Self.number("queue", before)
+    let noted = after.series("queue")
     #expect(abs(waiting - noted[12]) <= 3, "\(waiting) at 12.999 s, then \(noted[12])")
     // What arrives at the very end of a second may count to the next.
     let differences = zip(noted[..<12], before.series("queue")[..<12]).map { abs($0 - $1) }
@@ -171,7 +179,8 @@ import Wording
 @Suite struct QueueTheoryTests {
   /// What the trace tells of each request: when it reached the server, and how long until it was answered.
   private struct Stays {
-    var arrivals: [Int64] = [], sojourns: [Int64] = []
+    var arrivals: [Int64] = []
+    var sojourns: [Int64] = []
     var end: Int64
 
     init(_ world: any World) throws {
@@ -215,14 +224,16 @@ import Wording
   /// exponential distribution; for M/D/1 half of its waiting, Pollaczek and Khinchine.
   @Test(.long, arguments: isSweep ? [50, 80, 90] : [50])
   func theSojournIsThatOfMM1AndTheWaitingOfMD1HalfOfIt(_ rate: Int) throws {
-    let load = Double(rate) / 100, seconds = isSweep ? 3_600 : 240
+    let load = Double(rate) / 100
+    let seconds = isSweep ? 3_600 : 240
     let sojourn = 10 / (1 - load)
     let exponential = try Self.run("exponential", rate: rate, seconds: seconds)
     let width = exponential.halfWidth { Double($0.reduce(0, +)) / Double($0.count) }
     #expect(abs(exponential.mean - sojourn) < width, "W \(exponential.mean), expected \(sojourn) +- \(width)")
     #expect(width < sojourn * (isSweep ? 0.2 : 0.15), "too short a run to tell")
     for (percent, factor) in [(95, 2.9957), (99, 4.6052)] {
-      let expected = factor * sojourn, found = exponential.quantile(percent)
+      let expected = factor * sojourn
+      let found = exponential.quantile(percent)
       let width = exponential.halfWidth { batch in
         Double(batch.sorted()[(batch.count * percent + 99) / 100 - 1])
       }
@@ -238,9 +249,13 @@ import Wording
     // The number at the server, followed from event to event, against the stays that the trace tells.
     let roster = Roster(nodes: ["clients", "server"])
     var system = QueueServer()
-    (system.maxRetries, system.timeout, system.queueCap) = (0, .seconds(86_400), 0)
+    system.maxRetries = 0
+    system.timeout = .seconds(86_400)
+    system.queueCap = 0
     var world = Simulation(system, setup: Setup(seed: 3, roster: roster))
-    var area: Int64 = 0, before: Int64 = 0, inside: Int64 = 0
+    var area: Int64 = 0
+    var before: Int64 = 0
+    var inside: Int64 = 0
     while let next = world.nextEventTime, next < Instant(microseconds: 20_000_000), world.step() {
       area += inside * (world.now.microseconds - before)
       before = world.now.microseconds

@@ -112,7 +112,9 @@ import Wording
   }
 
   struct Staleness: Sendable, CustomTestStringConvertible {
-    let n: Int, r: Int, w: Int
+    let n: Int
+    let r: Int
+    let w: Int
     /// The chance that a read returns one of the last 1, 2, ... writes.
     let fresh: [Double]
     var testDescription: String { "N=\(n) R=\(r) W=\(w)" }
@@ -144,7 +146,8 @@ import Wording
       """
     for (index, expected) in what.fresh.enumerated() {
       let count = index + 1
-      var seen = 0, all = 0
+      var seen = 0
+      var all = 0
       for writes in sequences(count, of: choices(what.w, of: what.n)) {
         let written = writes.enumerated().map { place, quorum in
           only(quorum, kind: "store", at: place + 1) + "\(place + 1)s op c write price \(place)\n"

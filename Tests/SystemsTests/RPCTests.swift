@@ -141,7 +141,8 @@ import Wording
 
   @Test(.long) func noCallIsPaidTwiceWhereTheKeyIsWrittenWithTheEntry() throws {
     let chaos = try chaos("atomic")
-    var repeated = 0, crashes = 0
+    var repeated = 0
+    var crashes = 0
     for seed in UInt64(0)..<(isSweep ? 1_000 : 40) {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       let keys = run.world.column("key", of: "ledger")

@@ -161,7 +161,8 @@ private let safety = Raft.Store.safety.map(\.name)
       guard case .int(let number)? = try world(script, until: "5s").global("throughput") else { return 0 }
       return number
     }
-    let three = try throughput(of: "n1 n2 n3"), nine = try throughput(of: "n1 n2 n3 n4 n5 n6 n7 n8 n9")
+    let three = try throughput(of: "n1 n2 n3")
+    let nine = try throughput(of: "n1 n2 n3 n4 n5 n6 n7 n8 n9")
     #expect(three > 200 && nine * 5 < three * 2, "three servers: \(three) a second, nine: \(nine)")
   }
 
@@ -194,7 +195,8 @@ private let safety = Raft.Store.safety.map(\.name)
     _ servers: Int, _ milliseconds: Int64
   ) throws {
     let end = try sending(by: servers, "220ms op c write cart book", until: "1s")
-    let write = try #require(end.history.first), answered = try #require(write.returned)
+    let write = try #require(end.history.first)
+    let answered = try #require(write.returned)
     // The way from the client to the leader and back takes 2 ms.
     #expect(answered - write.invoked == .milliseconds(2 + milliseconds), "\(end.story)")
   }
@@ -242,7 +244,8 @@ private let safety = Raft.Store.safety.map(\.name)
 
 /// Servers that begin with given logs, as if all were switched on again at once.
 private struct RaftWithLogs: System {
-  static let description = Raft.description, invariants = Raft.invariants
+  static let description = Raft.description
+  static let invariants = Raft.invariants
   var raft = Raft()
   var disks: [Raft.Store.Disk] = []
 
@@ -259,7 +262,8 @@ private struct RaftWithLogs: System {
     change(&system.raft.rules)
     system.disks = zip(logs, terms).enumerated().map { server, start in
       var disk = Raft.Store.Disk()
-      (disk.currentTerm, disk.votedFor) = (start.1, votedFor[server].map(NodeID.init))
+      disk.currentTerm = start.1
+      disk.votedFor = votedFor[server].map(NodeID.init)
       for (place, term) in start.0.enumerated() {
         let command = KeyValueRequest.write(key: "k\(place + 1)", value: "v\(term)")
         disk.log.append(RaftEntry(term: term, command: command, serial: 1_000 * term + place))
@@ -343,7 +347,8 @@ extension Simulation<RaftWithLogs> {
     try (0..<runs).map { run in
       let logs = [[1, 1, 1, 1, 1], [1, 1, 1, 1], [1, 1, 1], [1, 1], [1]]
       var world = RaftWithLogs.world(logs, terms: [1, 1, 1, 1, 1], seed: UInt64(run)) {
-        ($0.timeout, $0.spread) = (.milliseconds(150), spread)
+        $0.timeout = .milliseconds(150)
+        $0.spread = spread
       }
       let delay = Delay.jitter(base: 3_500, spread: 1_750)
       try world.apply(.fault(.link(.all, LinkChange(delay: delay))), by: .script)
@@ -390,7 +395,9 @@ extension Simulation<RaftWithLogs> {
   }
 
   struct Rule: Sendable, CustomTestStringConvertible {
-    let name: String, off: Value, breaks: [String]
+    let name: String
+    let off: Value
+    let breaks: [String]
     /// The first seed that shows it, when this was written.
     let seed: UInt64
     var testDescription: String { "\(name)=\(off)" }

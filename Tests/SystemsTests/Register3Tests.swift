@@ -178,7 +178,8 @@ import Wording
   func `the histories of a reader without a write-back have no order, and those of one with it have`()
     throws
   {
-    let whole = try chaos([]), mistaken = try chaos([.set(parameter: "write_back", to: .bool(false))])
+    let whole = try chaos([])
+    let mistaken = try chaos([.set(parameter: "write_back", to: .bool(false))])
     func broken(_ chaos: Chaos) throws -> [String] {
       try (UInt64(0)..<60).flatMap { seed in
         let world = chaos.play(try chaos.plan(seed), seed: seed).world

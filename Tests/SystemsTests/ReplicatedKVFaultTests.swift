@@ -97,7 +97,8 @@ import Wording
   func aSystemWithoutSuchAFaultRefusesItWithTheReason(_ system: String, _ line: String, _ reason: String)
     throws
   {
-    let world = try play(system, until: "50ms"), digest = world.digest
+    let world = try play(system, until: "50ms")
+    let digest = world.digest
     let command = try CommandText(roster: world.roster).parse(line)
     var applied = world
     let error = #expect(throws: CommandError.self) { try applied.apply(command, by: .learner) }

@@ -35,7 +35,8 @@ import Wording
   }
   /// Section 4.3: at most 2n - 1 periods for a list of n members.
   @Test func inTurnsEveryMemberIsPingedByEveryOtherWithinTwoRounds() throws {
-    let others = 11, longest = 2 * others - 1
+    let others = 11
+    let longest = 2 * others - 1
     let world = try play("swim", "set order round_robin", until: "120s")
     let pings = pings(in: world)
     for from in 0..<12 {
@@ -62,14 +63,17 @@ import Wording
   /// could have crashed.
   private func meanDetection(_ members: Int, _ order: String, until end: String) throws -> Double {
     let world = try play("swim", seed: 3, "set members \(members)\nset order \(order)", until: end)
-    let all = pings(in: world), periods = (all.map(\.period).max() ?? 0) + 1
-    var sum = 0, count = 0
+    let all = pings(in: world)
+    let periods = (all.map(\.period).max() ?? 0) + 1
+    var sum = 0
+    var count = 0
     for member in 0..<members {
       var isPinged = Array(repeating: false, count: periods)
       for ping in all where ping.to == member { isPinged[ping.period] = true }
       for start in 1..<periods - 20 {
         guard let first = isPinged[start...].firstIndex(of: true) else { continue }
-        (sum, count) = (sum + first - start + 1, count + 1)
+        sum = sum + first - start + 1
+        count = count + 1
       }
     }
     return Double(sum) / Double(count)

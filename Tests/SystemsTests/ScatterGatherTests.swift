@@ -77,7 +77,8 @@ import Wording
   /// Both copies are slow once in 400 times: 1 - (399/400)^20 = 4.9 %.
   @Test(.long) func `a hedge after 15 ms leaves 1 in 20 searches slow, for 5 % more requests`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("hedge 15ms", seed: $0) }
-    let slow = worlds.map { share("slow", $0) }, extra = worlds.map { share("extra_load", $0) }
+    let slow = worlds.map { share("slow", $0) }
+    let extra = worlds.map { share("extra_load", $0) }
     #expect(abs(mean(slow) - 4.9) < 3, "\(slow)")
     #expect(abs(mean(extra) - 5) < 1, "\(extra)")
     #expect(worlds.allSatisfy { share("coverage", $0) == 100 })

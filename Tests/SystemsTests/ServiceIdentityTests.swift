@@ -9,7 +9,8 @@ import Testing
     let lines = (["set check \(check)"] + commands).enumerated().map { "\($0)s \($1)" }
     return try play("service-identity", lines.joined(separator: "\n")).history.last?.output?.description
   }
-  private let home = "op gateway home ana", card = "op recs ask profile card ana"
+  private let home = "op gateway home ana"
+  private let card = "op recs ask profile card ana"
   private let movies = "op recs ask profile movies ana"
 
   @Test(arguments: ["nothing", "caller", "token", "scoped"])

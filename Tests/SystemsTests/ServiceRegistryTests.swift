@@ -36,7 +36,8 @@ import Testing
   }
   @Test func `only self-preservation keeps a healthy service that the registry cannot hear`() throws {
     let cuts = (1...3).map { "1s cut recs\($0)-registry" }.joined(separator: "\n")
-    let kept = try site(cuts, until: "14s"), emptied = try site("set preserve off", cuts, until: "14s")
+    let kept = try site(cuts, until: "14s")
+    let emptied = try site("set preserve off", cuts, until: "14s")
     #expect(count("failed", kept) == 0 && kept.global("preserving") == .bool(true))
     #expect(emptied.field("gateway", "cached") == list() && !emptied.violations.isEmpty)
   }

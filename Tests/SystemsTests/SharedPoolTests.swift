@@ -20,7 +20,8 @@ import Wording
   }
 
   @Test func `first come, first served: a burst of one tenant makes all others wait`() throws {
-    let calm = try pool("policy fifo", "burst 0"), noisy = try pool("policy fifo")
+    let calm = try pool("policy fifo", "burst 0")
+    let noisy = try pool("policy fifo")
     #expect(worst(calm) <= 70, "\(worst(calm))")
     #expect(worst(noisy) >= 10 * worst(calm), "\(worst(noisy))")
   }
@@ -32,12 +33,15 @@ import Wording
   }
   @Test(.long)
   func `a quota protects as well, but needs more servers, because idle ones help nobody`() throws {
-    let nine = try pool("policy quota"), fifteen = try pool("policy quota", "servers 15")
+    let nine = try pool("policy quota")
+    let fifteen = try pool("policy quota", "servers 15")
     #expect(worst(nine) > 120 && worst(fifteen) <= 120, "\(worst(nine)) \(worst(fifteen))")
   }
   @Test func `a tenant with three times the weight has three turns for one of another`() {
-    var settings = SharedPool(), pool = SharedPool.Pool(tenants: 3)
-    (settings.weight, settings.servers) = (3, 1)
+    var settings = SharedPool()
+    var pool = SharedPool.Pool(tenants: 3)
+    settings.weight = 3
+    settings.servers = 1
     for number in 0..<100 { for tenant in 0..<3 { pool.take(number, of: NodeID(tenant)) } }
     var turns = [0, 0, 0]
     for _ in 0..<50 {
@@ -46,7 +50,8 @@ import Wording
     #expect(turns == [30, 10, 10])
   }
   @Test func `who was idle has no claim to the turns of that time`() {
-    var settings = SharedPool(), pool = SharedPool.Pool(tenants: 2)
+    var settings = SharedPool()
+    var pool = SharedPool.Pool(tenants: 2)
     settings.servers = 1
     func next() -> Int? { pool.begin(settings).flatMap { pool.finish($0) }?.sender.index }
     for number in 0..<100 { pool.take(number, of: NodeID(0)) }

@@ -26,7 +26,8 @@ import Wording
   /// How many servers the users need for their timelines, on average over all of them.
   private func servers(_ placement: SocialGraph.Placement, _ fanout: SocialGraph.Fanout = .read) -> Double {
     var system = SocialGraph()
-    (system.placement, system.fanout) = (placement, fanout)
+    system.placement = placement
+    system.fanout = fanout
     let counts = (0..<Following.users).map { system.sources(of: $0, among: Self.towns).count }
     return Double(counts.reduce(0, +)) / Double(counts.count)
   }

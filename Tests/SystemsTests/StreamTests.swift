@@ -83,7 +83,8 @@ import Wording
     let faults = "set count 12\nlink n1-n2 100ms jitter 90ms loss 30% dup 20% reorder 20%\n"
     let end = try stream(
       seed: seed, faults + "2s isolate n2\n5s heal\n8s cut n2>n1\n12s heal", until: "120s")
-    var most = 0, repeated = 0
+    var most = 0
+    var repeated = 0
     for number in inbox(end) {
       #expect(number <= most + 1, "\(inbox(end))")
       if number <= most { repeated += 1 }

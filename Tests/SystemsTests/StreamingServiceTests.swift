@@ -23,7 +23,8 @@ import Testing
   @Test(arguments: ["recs", "profile", "config", "east", "west"], [10, 100])
   func `a small experiment finds what a crash finds`(_ target: String, _ blast: Int) throws {
     let world = try site(flaws, "set target \(target)", "set blast_radius \(blast)")
-    let isWeak = ["profile", "east"].contains(target), harm = blast == 10 ? 1...2 : 55...62
+    let isWeak = ["profile", "east"].contains(target)
+    let harm = blast == 10 ? 1...2 : 55...62
     #expect(results(world) == [isWeak ? "refuted" : "passed"])
     #expect(isWeak ? harm.contains(failed(world)) : failed(world) == 0, "\(failed(world))")
     #expect(world.violations.isEmpty != isWeak)

@@ -28,7 +28,8 @@ import Wording
 
   @Test(.long, arguments: try scriptedSystems())
   func `a script changes a system as it was written down`(_ system: String) throws {
-    let run = try Self.run(of: system), transcript = Transcript(of: run).lines
+    let run = try Self.run(of: system)
+    let transcript = Transcript(of: run).lines
     #expect(transcript.count <= 60, "nobody reads more")
     let file = Self.folder.appending(path: "\(system).txt")
     if ProcessInfo.processInfo.environment["UPDATE_GOLDEN"] == "1" {
@@ -59,12 +60,14 @@ import Wording
 /// The commands of a run, and below each of them what changed until the next one.
 private struct Transcript {
   private(set) var lines: [String] = []
-  private var nodes: [String: [String]] = [:], isAnswered: Set<Int> = []
+  private var nodes: [String: [String]] = [:]
+  private var isAnswered: Set<Int> = []
   private static let width = 110
 
   init(of run: Run) {
     var session = Session(resuming: run)
-    let commands = run.scenario.script, times = Set(commands.map(\.position.instant)).sorted()
+    let commands = run.scenario.script
+    let times = Set(commands.map(\.position.instant)).sorted()
     for (index, time) in times.enumerated() {
       let now = commands.filter { $0.position.instant == time }.map { session.text.print($0.content) }
       add("\(seconds(time - .zero))  ", now.joined(separator: "; "))
@@ -84,7 +87,8 @@ private struct Transcript {
     }
     for node in world.nodes where !node.isClient {
       let fields = (node.inspection?.fields ?? []).map { "\($0.name) \(brief($0.value))" }
-      let state = [node.condition.rawValue] + fields, before = nodes[node.name] ?? []
+      let state = [node.condition.rawValue] + fields
+      let before = nodes[node.name] ?? []
       let new = state.enumerated().filter { !before.indices.contains($0) || before[$0] != $1 }.map(\.element)
       if !new.isEmpty { changes.append("\(node.name) \(new.joined(separator: ", "))") }
       nodes[node.name] = state

@@ -83,7 +83,8 @@ import Wording
 
   @Test func aCommitWaitsAtLeastTwoEpsilonAndOnAverageNotMuchMore() throws {
     let end = try play("truetime", Self.steady, until: "91s")
-    let waits = try micros(end, "commit_wait"), epsilons = try micros(end, "epsilon")
+    let waits = try micros(end, "commit_wait")
+    let epsilons = try micros(end, "epsilon")
     for (wait, epsilon) in zip(waits, epsilons) { #expect(wait > 2 * epsilon) }
     let ratio = Double(waits.reduce(0, +)) / Double(epsilons.reduce(0, +))
     #expect((2.0...2.02).contains(ratio), "\(ratio)")
@@ -105,7 +106,8 @@ import Wording
   /// Both clocks are wrong by anything up to ε, and chains go both ways.
   @Test func theOrderHoldsIfAndOnlyIfTheWaitIsNotSkipped() throws {
     for wait in ["on", "off"] {
-      var broken = 0, done = 0
+      var broken = 0
+      var done = 0
       for seed in UInt64(1)...(isSweep ? 300 : 20) {
         var random = Random(seed: seed, stream: "clock errors")
         let errors = (0..<2).map { _ in random.microseconds(-5_000, through: 5_000) }
@@ -128,7 +130,8 @@ import Wording
 
   @Test(.long) func underRandomFaultsTheOrderHoldsAndEachTransactionIsCommittedOnce() throws {
     let chaos = try Self.chaos()
-    var committed = 0, faults = 0
+    var committed = 0
+    var faults = 0
     for seed in UInt64(0)..<(isSweep ? 1_000 : 12) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let violations = RunVerdict(of: world, demandsProgress: true).violations

@@ -18,7 +18,9 @@ import Wording
   ) throws -> (g1: Bool, g2: Bool) {
     let roster = Roster(nodes: ["g1", "g2"])
     var system = TwoGenerals()
-    (system.k, system.g1Rule, system.g2Rule) = (k, g1, g2)
+    system.k = k
+    system.g1Rule = g1
+    system.g2Rule = g2
     var world = Simulation(system, setup: Setup(seed: 1, roster: roster))
     if let message {
       let text = CommandText(roster: roster, schema: world.schema)
@@ -35,7 +37,8 @@ import Wording
   }
 
   @Test(.long) func noProtocolThatWinsWithoutLossIsSafeFromTheLossOfOneMessage() throws {
-    var winning = 0, harmless: [String] = []
+    var winning = 0
+    var harmless: [String] = []
     for k in 0...6 {
       for (one, two) in Self.rules(k).flatMap({ one in Self.rules(k).map { (one, $0) } }) {
         let whole = try Self.decisions(k, one, two, dropping: nil)
@@ -69,7 +72,8 @@ import Wording
   @Test func everyMessageThatArrivesIsOneStepOfKnowledge() throws {
     for k in 0...6 {
       let end = try play("two-generals", "set k \(k)", until: "9s")
-      let odd = k % 2 == 0 ? k + 1 : k, even = k % 2 == 0 ? k : k + 1
+      let odd = k % 2 == 0 ? k + 1 : k
+      let even = k % 2 == 0 ? k : k + 1
       #expect(end.field("g1", "knows") == .int(max(1, even)), "\(end.story)")
       #expect(end.field("g2", "knows") == .int(odd))
     }
@@ -109,7 +113,8 @@ import Wording
         Issue.record("no figures")
         return
       }
-      let expected = Double(nights) * share, deviation = (expected * (1 - share)).squareRoot()
+      let expected = Double(nights) * share
+      let deviation = (expected * (1 - share)).squareRoot()
       #expect(dawns == nights)
       #expect(abs(Double(alone) - expected) < 3.3 * deviation, "\(copies) copies: \(alone) of \(nights)")
     }

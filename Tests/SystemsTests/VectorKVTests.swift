@@ -116,7 +116,8 @@ import Wording
 
   @Test(.long) func underRandomFaultsVectorsSayExactlyWhatTheHistorySays() throws {
     let chaos = try Self.chaos()
-    var writes = 0, siblings = 0
+    var writes = 0
+    var siblings = 0
     for seed in UInt64(0)..<sweep(15, 300) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let run = try #require(world as? Simulation<VectorKV>)
@@ -171,7 +172,8 @@ import Wording
   @Test(.long) func vectorsLoseNothingAndConvergeWhereLamportStampsLoseAWrite() throws {
     for rule in VectorKV.Rule.allCases {
       let chaos = try Self.chaos(rule)
-      var lost = 0, faults = 0
+      var lost = 0
+      var faults = 0
       for seed in UInt64(0)..<sweep(20, 1_000) {
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         let violations = RunVerdict(of: world, demandsProgress: true).violations

@@ -152,7 +152,8 @@ import Wording
       \(settings)
       """
     let world = try play("web-tiers", seed: seed, script, until: "\(seconds)s")
-    var sent: [Int64] = [], received: [Int64] = []
+    var sent: [Int64] = []
+    var received: [Int64] = []
     for index in 0..<world.traceCount {
       let event = world.traceEvent(index)
       switch (event.kind, event.message?.kind) {

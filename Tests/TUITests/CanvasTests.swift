@@ -97,7 +97,8 @@ import Testing
     var terminal = MemoryTerminal(Size(10, 2), input: [.up, nil, .resize(Size(20, 5))])
     terminal.feed(.enter)
     let limits: [Duration?] = [nil, .seconds(1), nil, nil, .zero, nil]
-    var keys: [Key?] = [], sizes: [Size] = []
+    var keys: [Key?] = []
+    var sizes: [Size] = []
     for limit in limits {
       keys.append(terminal.nextKey(within: limit))
       sizes.append(terminal.size)

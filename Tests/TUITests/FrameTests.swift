@@ -25,7 +25,8 @@ import Testing
   }
 
   @Test func `the kind of border shows at every level of glyphs`() {
-    let down = Frame("n1", right: "DOWN", kind: .dashed), leader = Frame("n2", right: "CAND", kind: .heavy)
+    let down = Frame("n1", right: "DOWN", kind: .dashed)
+    let leader = Frame("n2", right: "CAND", kind: .heavy)
     #expect(drawn(down, Size(16, 3)) == ["╭╌ n1 ╌╌ DOWN ╌╮", "╎              ╎", "╰╌╌╌╌╌╌╌╌╌╌╌╌╌╌╯"])
     #expect(drawn(leader, Size(16, 3)) == ["┏━ n2 ━━ CAND ━┓", "┃              ┃", "┗━━━━━━━━━━━━━━┛"])
     #expect(drawn(down, Size(16, 3), .ascii) == ["+. n1 .. DOWN .+", ":              :", "+..............+"])
@@ -57,7 +58,9 @@ import Testing
   }
 
   @Test func `border, titles and notes have their own styles`() {
-    let border = Style(foreground: 1), title = Style(attributes: .bold), note = Style(attributes: .dim)
+    let border = Style(foreground: 1)
+    let title = Style(attributes: .bold)
+    let note = Style(attributes: .dim)
     var canvas = Canvas(Size(12, 2))
     Frame("T", note: "N", style: border, titleStyle: title, noteStyle: note)
       .draw(on: &canvas, in: Rect(Size(12, 2)), glyphs: .braille)
@@ -92,7 +95,8 @@ import Testing
 
 @Suite struct DotCanvasTests {
   func drawn(_ level: GlyphLevel, _ size: Size, _ lines: [(Point, Point)]) -> [String] {
-    var canvas = Canvas(size), dots = DotCanvas(Rect(size), glyphs: level)
+    var canvas = Canvas(size)
+    var dots = DotCanvas(Rect(size), glyphs: level)
     for line in lines { dots.line(from: line.0, to: line.1) }
     dots.draw(on: &canvas, style: .plain)
     return canvas.rows
@@ -127,7 +131,8 @@ import Testing
   }
 
   @Test func `dots never cover anything else unless asked, and join other dots`() {
-    var canvas = Canvas(Size(3, 1)), across = DotCanvas(Rect(Size(3, 1)), glyphs: .braille)
+    var canvas = Canvas(Size(3, 1))
+    var across = DotCanvas(Rect(Size(3, 1)), glyphs: .braille)
     canvas.write("n", at: Point(1, 0))
     across.line(from: Point(0, 2), to: Point(5, 2))
     across.draw(on: &canvas, style: Style(foreground: 1))

@@ -38,9 +38,12 @@ func sayIfPossible(_ text: String) {
 }
 
 func run(_ terminal: inout CursesTerminal) {
-  var turn = 0, keys = 0, line = "ready"
+  var turn = 0
+  var keys = 0
+  var line = "ready"
   // Once it is kept, each frame draws on the last one and says which rows it touched.
-  var kept: Canvas?, marks = 0
+  var kept: Canvas?
+  var marks = 0
   while true {
     var canvas = kept ?? ProbeScene.canvas(terminal.size, terminal.capabilities, turn: turn)
     canvas.write(line, at: Point(2, 1))
@@ -82,7 +85,8 @@ func run(_ terminal: inout CursesTerminal) {
         frame[Point(x, 6 + marks)] = Cell("x", Style(foreground: Int16(1 + x % 6)))
       }
       frame.write("mark \(marks) ", at: Point(2, 6 + marks))
-      (kept, marks) = (frame, marks + 1)
+      kept = frame
+      marks = marks + 1
     case .control("z"): terminal.suspend()
     case .control("l"): terminal.repaint()
     case .terminated(let signal):

@@ -3,7 +3,8 @@ enum Palette {
   /// 0xRRGGBB of an index from 16 on: a cube of colours, then greys.
   static func rgb(_ index: Int) -> Int {
     if index >= 232 { return (8 + (index - 232) * 10) * 0x010101 }
-    let steps = [0, 0x5F, 0x87, 0xAF, 0xD7, 0xFF], place = index - 16
+    let steps = [0, 0x5F, 0x87, 0xAF, 0xD7, 0xFF]
+    let place = index - 16
     return [place / 36, place / 6 % 6, place % 6].reduce(0) { $0 << 8 | steps[$1] }
   }
   /// The index that looks like a colour; nil for one that is not in the palette.

@@ -12,7 +12,9 @@ package struct ProcessRun: Sendable {
     _ arguments: [String], environment: [String: String] = [:], input: String = "", seconds: Double = 30
   ) throws {
     let defaults = ["PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "SWIFT_BACKTRACE": "enable=no"]
-    let stdin = try Channel(), stdout = try Channel(), stderr = try Channel()
+    let stdin = try Channel()
+    let stdout = try Channel()
+    let stderr = try Channel()
     var actions = posix_spawn_file_actions_t()
     posix_spawn_file_actions_init(&actions)
     defer { posix_spawn_file_actions_destroy(&actions) }
@@ -60,7 +62,8 @@ package struct ProcessRun: Sendable {
 /// A socket, because that is never inherited by the processes of tests that run at the same time, not even
 /// between two calls.
 private final class Channel {
-  private(set) var reader: Int32, writer: Int32
+  private(set) var reader: Int32
+  private(set) var writer: Int32
   private(set) var bytes: [UInt8] = []
 
   init() throws {
@@ -69,7 +72,8 @@ private final class Channel {
     guard socketpair(AF_UNIX, kind, 0, &ends) == 0 else {
       throw PtyFailure(description: "no socket pair, error \(errno)")
     }
-    (reader, writer) = (ends[0], ends[1])
+    reader = ends[0]
+    writer = ends[1]
   }
   deinit {
     closeReader()

@@ -41,8 +41,10 @@ package struct VirtualTerminal: Sendable {
     package init(
       background: String? = nil, synchronizes: Bool = false, isSilent: Bool = false, isWide: Bool = false
     ) {
-      (self.background, self.synchronizes) = (background, synchronizes)
-      (self.isSilent, self.isWide) = (isSilent, isWide)
+      self.background = background
+      self.synchronizes = synchronizes
+      self.isSilent = isSilent
+      self.isWide = isWide
     }
   }
 
@@ -95,7 +97,10 @@ package struct VirtualTerminal: Sendable {
     for y in 0..<min(size.height, new.height) {
       for x in 0..<min(size.width, new.width) { canvas[y * new.width + x] = self[x, y] }
     }
-    (size, cells, top, bottom) = (new, canvas, 0, new.height - 1)
+    size = new
+    cells = canvas
+    top = 0
+    bottom = new.height - 1
     cursor = Point(min(cursor.x, new.width - 1), min(cursor.y, new.height - 1))
     normalScreen = normalScreen.map { _ in (Array(repeating: .blank, count: canvas.count), Point(0, 0)) }
   }
@@ -108,7 +113,8 @@ package struct VirtualTerminal: Sendable {
 
   private mutating func take(_ byte: UInt8) {
     if byte == 24 {  // cancels whatever it is in
-      (parser, encoded) = (.text, [])
+      parser = .text
+      encoded = []
       return
     }
     switch parser {
@@ -163,9 +169,13 @@ package struct VirtualTerminal: Sendable {
   private mutating func takeEscape(_ byte: UInt8) {
     parser = .text
     switch Character(Unicode.Scalar(byte)) {
-    case "[": (parser, parameters) = (.control, "")
+    case "[":
+      parser = .control
+      parameters = ""
     case "(", ")", "#": parser = .skipOne
-    case "]": (parser, string) = (.string, [])
+    case "]":
+      parser = .string
+      string = []
     case "M": if cursor.y == top { scroll(-1) } else { move(toY: cursor.y - 1) }
     case "D": lineFeed()
     case "E":
@@ -189,7 +199,9 @@ package struct VirtualTerminal: Sendable {
       return
     }
     let values = parameters.split(separator: ";", omittingEmptySubsequences: false).map { Int($0) ?? 0 }
-    let first = values.first ?? 0, count = max(1, first), second = values.count > 1 ? values[1] : 0
+    let first = values.first ?? 0
+    let count = max(1, first)
+    let second = values.count > 1 ? values[1] : 0
     if !moveCursor(command, count, max(1, second)), !edit(command, first, count, second) {
       switch command {
       case "m":
@@ -273,7 +285,8 @@ package struct VirtualTerminal: Sendable {
   }
 
   private mutating func scroll(_ count: Int, from first: Int? = nil) {
-    let first = (first ?? top) * size.width, end = (bottom + 1) * size.width
+    let first = (first ?? top) * size.width
+    let end = (bottom + 1) * size.width
     guard first < end else { return }
     let blank = Array(repeating: erased, count: min(abs(count) * size.width, end - first))
     let rows = cells[first..<end]
@@ -282,7 +295,9 @@ package struct VirtualTerminal: Sendable {
   }
 
   private mutating func edit(_ command: Character, _ first: Int, _ count: Int, _ second: Int) -> Bool {
-    let start = cursor.y * size.width, here = start + cursor.x, end = start + size.width
+    let start = cursor.y * size.width
+    let here = start + cursor.x
+    let end = start + size.width
     let width = min(count, size.width - cursor.x)
     switch (command, first) {
     case ("J", 0): erase(here..<cells.count)

@@ -17,7 +17,9 @@ struct SourceFile {
   /// The lines without what stands in comments and quotes, so that only code is left.
   var code: [String] {
     lines.map { line in
-      var text = "", isQuoted = false, last: Character = " "
+      var text = ""
+      var isQuoted = false
+      var last: Character = " "
       for character in line {
         if character == "\"", last != "\\" { isQuoted.toggle() }
         if !isQuoted, character == "/", last == "/" { return String(text.dropLast()) }
@@ -52,7 +54,9 @@ enum SourceTree {
 
 /// A target of `Package.swift`: where its files are, and which modules it may import.
 struct ManifestTarget {
-  let name: String, path: String, isProgram: Bool
+  let name: String
+  let path: String
+  let isProgram: Bool
   var dependencies: [String]
 
   /// The targets of the manifest in its order.

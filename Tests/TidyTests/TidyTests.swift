@@ -131,7 +131,8 @@ import Testing
   }
 
   @Test func neitherTheAppNorTheTerminalKnowsASystem() throws {
-    let type = #/struct (\w+): System\b/#, name = #/name: "([a-z0-9-]+)", version:/#
+    let type = #/struct (\w+): System\b/#
+    let name = #/name: "([a-z0-9-]+)", version:/#
     let systems = try SourceTree.files(in: "Sources/Systems").flatMap { file in
       file.code.compactMap { $0.firstMatch(of: type).map { String($0.1) } }
     }

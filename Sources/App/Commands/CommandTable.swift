@@ -24,7 +24,11 @@ package struct TableRow: Sendable {
     _ action: Action, _ keys: String, _ title: String, _ label: String?, _ command: String,
     in panel: PanelID? = nil
   ) {
-    (self.action, self.title, self.label, self.command, self.panel) = (action, title, label, command, panel)
+    self.action = action
+    self.title = title
+    self.label = label
+    self.command = command
+    self.panel = panel
     self.keys = keys.split(separator: " ").compactMap { Key(String($0)) }
     key = self.keys.first?.description ?? ""
     worldVerb = ViewCommand.worldVerb(of: command)
@@ -171,7 +175,8 @@ package enum CommandTable {
   ]
   package static func heading(of action: Action) -> String { headingsByAction[action] ?? "" }
   private static let headingsByAction: [Action: String] = {
-    var heading = "", all: [Action: String] = [:]
+    var heading = ""
+    var all: [Action: String] = [:]
     for row in rows where row.panel == nil {
       heading = headings.first { $0.0 == row.action }?.1 ?? heading
       all[row.action] = heading

@@ -18,7 +18,10 @@ package struct Prompt: Equatable, Sendable {
   /// The most characters of a line.
   static let longest = 400
 
-  package init(_ text: String = "") { (self.text, cursor) = (text, text.count) }
+  package init(_ text: String = "") {
+    self.text = text
+    cursor = text.count
+  }
   init(pasted line: String) {
     self.init(line)
     pasted = line
@@ -49,7 +52,11 @@ package struct Prompt: Equatable, Sendable {
     while let last = text.prefix(cursor).last, last != " " { deleteBack() }
   }
   mutating func move(by step: Int) { cursor = (cursor + step).clamped(toLast: text.count) }
-  mutating func replace(with line: String) { (text, cursor, problem) = (line, line.count, nil) }
+  mutating func replace(with line: String) {
+    text = line
+    cursor = line.count
+    problem = nil
+  }
 
   /// The word under completion: from the last blank to the end.
   private var stem: Substring {

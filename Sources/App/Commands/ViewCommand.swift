@@ -20,10 +20,12 @@ package enum ViewCommand: Hashable, Sendable {
     /// What stands behind the panel's name.
     var argument = ""
 
-    package static let cluster = View(panel: .diagram), spaceTime = View(panel: .spaceTime)
+    package static let cluster = View(panel: .diagram)
+    package static let spaceTime = View(panel: .spaceTime)
     /// Time runs the other way.
     package static let turned = View(panel: .spaceTime, argument: "turned")
-    package static let charts = View(panel: .chart), runs = View(panel: .runs)
+    package static let charts = View(panel: .chart)
+    package static let runs = View(panel: .runs)
 
     static let names = Panels.types.compactMap { $0.viewName }
     var text: String { (Panels.type(of: panel)?.viewName ?? "") + (argument.isEmpty ? "" : " \(argument)") }
@@ -321,9 +323,11 @@ package enum ViewCommand: Hashable, Sendable {
 /// How fast simulated time passes: a ratio from the ladder of speeds.
 package struct Speed: Hashable, Sendable {
   /// Simulated time over real time.
-  package let numerator: Int, denominator: Int
+  package let numerator: Int
+  package let denominator: Int
   private init(_ numerator: Int, _ denominator: Int) {
-    (self.numerator, self.denominator) = (numerator, denominator)
+    self.numerator = numerator
+    self.denominator = denominator
   }
   package static let all = [
     Speed(1, 1000), Speed(1, 500), Speed(1, 200), Speed(1, 100), Speed(1, 50), Speed(1, 20), Speed(1, 10),

@@ -28,11 +28,13 @@ struct BarsPanel: Panel {
     table.fields.dropFirst().filter { $0.name != "index" && $0.type.isNumber }
   }
   private func quantity(in play: Play) -> Quantity? {
-    let schema = play.world.schema, words = (subject ?? play.subject(of: Self.id) ?? "").split(separator: " ")
+    let schema = play.world.schema
+    let words = (subject ?? play.subject(of: Self.id) ?? "").split(separator: " ")
     let name = words.first.map(String.init) ?? "nodes"
     guard let table = schema.tables.first(where: { $0.name == name }) else { return nil }
     // Of the nodes, what the system itself says of them tells more than their clocks.
-    let numbers = Self.numbers(of: table), own = numbers.first(where: schema.nodeFields.contains)
+    let numbers = Self.numbers(of: table)
+    let own = numbers.first(where: schema.nodeFields.contains)
     let field = numbers.first { words.count > 1 && $0.name == words[1] } ?? own ?? numbers.first
     return field.map { (table, $0) }
   }
@@ -46,7 +48,9 @@ struct BarsPanel: Panel {
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ play: Play, _ frame: PanelFrame) {
     guard !rect.isEmpty, let (table, field) = quantity(in: play) else { return }
-    let theme = frame.theme, isFocused = play.focus == Self.id, room = rect.inset(by: 1)
+    let theme = frame.theme
+    let isFocused = play.focus == Self.id
+    let room = rect.inset(by: 1)
     let place = table.fields.firstIndex(of: field) ?? 0
     let rows = play.fog == nil ? play.world.rows(of: table.name) ?? [] : []
     let bars = rows.map { (RunGrid.cell($0[0]), $0[place].amount ?? 0, RunGrid.cell($0[place])) }
@@ -58,11 +62,15 @@ struct BarsPanel: Panel {
       note: isFocused ? "left right change column" : "", isFocused: isFocused
     ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
     canvas.clipped(to: room) { canvas in
-      let names = min(room.width / 3, bars.map(\.0.columns).max() ?? 0), x = room.x + names + 2
-      let most = bars.map(\.1).max() ?? 0, texts = bars.map(\.2.columns).max() ?? 0
-      let longest = max(1, room.maxX - x - texts - 2), step = rows.count * 2 <= room.height + 1 ? 2 : 1
+      let names = min(room.width / 3, bars.map(\.0.columns).max() ?? 0)
+      let x = room.x + names + 2
+      let most = bars.map(\.1).max() ?? 0
+      let texts = bars.map(\.2.columns).max() ?? 0
+      let longest = max(1, room.maxX - x - texts - 2)
+      let step = rows.count * 2 <= room.height + 1 ? 2 : 1
       for (row, bar) in bars.dropFirst(offset).enumerated() {
-        let y = room.y + row * step, share = most > 0 ? max(0, bar.1) / most : 0
+        let y = room.y + row * step
+        let share = most > 0 ? max(0, bar.1) / most : 0
         let length = share > 0 ? max(1, Int((share * Double(longest)).rounded())) : 0
         canvas.write(bar.0.fitted(to: names), at: Point(room.x + 1, y))
         canvas.write(String(repeating: "█", count: length), at: Point(x, y), style: theme.style(.accent))
@@ -92,7 +100,8 @@ struct BarsPanel: Panel {
       if words.count > 1, !fields.contains(words[1]) {
         return play.say(unknownName("No column with numbers", words[1], among: fields))
       }
-      (subject, offset) = (argument, 0)
+      subject = argument
+      offset = 0
     }
     play.status = quantity(in: play).map { "\($0.field.name): \($0.field.sentence)" } ?? "No numeric data."
   }

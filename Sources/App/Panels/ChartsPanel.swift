@@ -58,7 +58,8 @@ struct ChartsPanel: Panel {
 
   mutating func move(_ move: Action.Move, in play: inout Play) {
     guard !move.isUpright else { return }
-    let room = ChartsPane.timeColumns(in: play.layout[Self.id] ?? Rect(play.size)), now = play.world.now
+    let room = ChartsPane.timeColumns(in: play.layout[Self.id] ?? Rect(play.size))
+    let now = play.world.now
     let width = ChartColumns(series, room: room).width
     let current = min(cursor ?? now, now).microseconds / width
     let time = Instant(microseconds: max(0, current + Int64(move.step)) * width)

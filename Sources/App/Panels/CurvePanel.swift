@@ -45,18 +45,22 @@ struct CurvePanel: Panel {
 
   mutating func follow(_ play: Play) {
     guard Self.isOpen(in: play) else { return }
-    let axes = axes(in: play), asked = play.lesson?.columns ?? []
+    let axes = axes(in: play)
+    let asked = play.lesson?.columns ?? []
     let own = [axes.x, axes.y].compactMap { name in
       asked.first { $0.name == name } ?? RunColumn(name, asking: name, of: play.world)
     }
-    (pane.x, pane.y, pane.points) = (axes.x, axes.y, [])
+    pane.x = axes.x
+    pane.y = axes.y
+    pane.points = []
     guard own.count == 2 else { return }
     // What the lesson asks of the present run is followed by now.
     let columns = own.allSatisfy(asked.contains) ? asked : own
     table.follow(play.session, columns: columns)
     let places = own.compactMap { columns.firstIndex(of: $0) }
     pane.points = table.rows(of: play.session).compactMap { row in
-      let values = places.map { row.values[$0] }, amounts = values.compactMap(\.amount)
+      let values = places.map { row.values[$0] }
+      let amounts = values.compactMap(\.amount)
       guard amounts.count == 2, !row.isPresent || play.session.now > .zero else { return nil }
       return CurvePane.Sample(
         name: row.name, x: amounts[0], y: amounts[1], words: values.map(RunGrid.cell),
@@ -66,7 +70,9 @@ struct CurvePanel: Panel {
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ play: Play, _ frame: PanelFrame) {
     var pane = pane
-    (pane.theme, pane.isFocused, pane.isFogged) = (frame.theme, play.focus == Self.id, play.fog != nil)
+    pane.theme = frame.theme
+    pane.isFocused = play.focus == Self.id
+    pane.isFogged = play.fog != nil
     pane.draw(on: &canvas, in: rect)
   }
 
@@ -86,7 +92,8 @@ struct CurvePanel: Panel {
   }
   /// Up and down show another number, left and right that number over another dial.
   mutating func move(_ move: Action.Move, in play: inout Play) {
-    let known = Self.numbers(in: play), axes = axes(in: play)
+    let known = Self.numbers(in: play)
+    let axes = axes(in: play)
     func next(_ name: String) -> String { known.cycle(from: name, by: move.step) ?? name }
     show(move.isUpright ? "\(axes.x) \(next(axes.y))" : "\(next(axes.x)) \(axes.y)", in: &play)
   }
@@ -103,18 +110,25 @@ struct CurvePanel: Panel {
 struct CurvePane: Pane {
   /// What one run says.
   struct Sample {
-    var name: String, x: Double, y: Double
+    var name: String
+    var x: Double
+    var y: Double
     /// The two numbers as text.
     var words: [String]
     /// Whether its run still goes on, so that the point can move.
     var isOpen: Bool
   }
-  var x = "", y = "", points: [Sample] = []
-  var theme = Theme(), isFocused = false, isFogged = false
+  var x = ""
+  var y = ""
+  var points: [Sample] = []
+  var theme = Theme()
+  var isFocused = false
+  var isFogged = false
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
-    let title = "\(y) vs. \(x)", count = points.count == 1 ? "1 run" : "\(points.count) runs"
+    let title = "\(y) vs. \(x)"
+    let count = points.count == 1 ? "1 run" : "\(points.count) runs"
     theme.frame(
       title, right: isFogged ? "" : count, note: isFocused ? "arrows change axes" : "", isFocused: isFocused
     ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
@@ -154,7 +168,8 @@ struct CurvePane: Pane {
   /// Where the points are. To the right of the last one there is room for its name.
   private func places(in plot: Rect) -> [Point] {
     let right = points.map { label($0).columns }.max() ?? 0
-    let width = Double(plot.width - 1 - min(right + 2, plot.width / 3)), height = Double(plot.height - 1)
+    let width = Double(plot.width - 1 - min(right + 2, plot.width / 3))
+    let height = Double(plot.height - 1)
     let most = (x: points.map(\.x).max() ?? 0, y: points.map(\.y).max() ?? 0)
     func part(_ value: Double, of most: Double) -> Double { most > 0 ? max(0, value) / most : 0 }
     return points.map { point in
@@ -167,7 +182,8 @@ struct CurvePane: Pane {
   private func label(_ point: Sample) -> String { "\(point.name) \(point.words[1])" }
   /// Writes the name beside a point, where it covers least: above to the right, on its line, or below.
   private func label(_ point: Sample, at place: Point, on canvas: inout Canvas, in plot: Rect) {
-    let words = label(point), length = words.columns
+    let words = label(point)
+    let length = words.columns
     let choices = [(1, -1), (2, 0), (1, 1), (-length, -1), (-1 - length, 0), (-length, 1)].map {
       Point(place.x + $0.0, place.y + $0.1)
     }
@@ -186,7 +202,9 @@ struct CurvePane: Pane {
 
   /// The upright axis with its ends, and below the plot the number of each point.
   private func drawAxes(_ highest: String, on canvas: inout Canvas, around plot: Rect) {
-    let lines = theme.style(.frame), muted = theme.style(.muted), base = plot.maxY
+    let lines = theme.style(.frame)
+    let muted = theme.style(.muted)
+    let base = plot.maxY
     for y in plot.y..<base {
       let words = y == plot.y ? highest : y == base - 1 ? "0" : ""
       canvas[Point(plot.x - 1, y)] = Cell(words.isEmpty ? "│" : "┤", lines)
@@ -196,7 +214,8 @@ struct CurvePane: Pane {
     for x in plot.x..<plot.maxX { canvas[Point(x, base)] = Cell("─", lines) }
     var free = plot.x - 1
     for (point, place) in zip(points, places(in: plot)).sorted(by: { $0.1.x < $1.1.x }) {
-      let words = point.words[0], start = max(plot.x - 1, place.x - words.columns / 2)
+      let words = point.words[0]
+      let start = max(plot.x - 1, place.x - words.columns / 2)
       guard start >= free else { continue }
       canvas[Point(place.x, base)] = Cell("┬", lines)
       free = canvas.write(words, at: Point(start, base + 1), style: muted) + 1

@@ -35,7 +35,8 @@ struct DeliveriesPanel: Panel {
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ play: Play, _ frame: PanelFrame) {
-    let theme = frame.theme, isFocused = play.focus == Self.id
+    let theme = frame.theme
+    let isFocused = play.focus == Self.id
     let keys = lines.count == 1 ? "1" : "1-\(min(9, lines.count))"
     canvas.clipped(to: rect) { canvas in
       let inside = theme.frame(
@@ -48,7 +49,9 @@ struct DeliveriesPanel: Panel {
       }
       let places = lines.indices.dropFirst(firstLine(of: inside.height)).prefix(inside.height)
       for (row, place) in places.enumerated() {
-        let line = lines[place], age = String(line.age), isSelected = isFocused && place == selected
+        let line = lines[place]
+        let age = String(line.age)
+        let isSelected = isFocused && place == selected
         let room = inside.width - age.columns - 1
         let text = "\(place < 9 ? String(place + 1) : " ") \(line.text(in: play.roster, width: room - 2))"
         let start = Point(inside.x, inside.y + row)
@@ -74,7 +77,8 @@ struct DeliveriesPanel: Panel {
     selected = (selected + move.step).clamped(toLast: lines.count - 1)
   }
   mutating func press(_ click: Click, in rect: Rect, in play: inout Play) -> [Request] {
-    let row = click.point.y - rect.y - 1, place = firstLine(of: rect.height - 2) + row
+    let row = click.point.y - rect.y - 1
+    let place = firstLine(of: rect.height - 2) + row
     if row >= 0, lines.indices.contains(place) { selected = place }
     return []
   }
@@ -132,7 +136,8 @@ struct DeliveryLine {
         if !names.contains(roster.name(id)) { names.append(roster.name(id)) }
       }
     }
-    let from = names(messages.map(\.from)), to = names(messages.map(\.to))
+    let from = names(messages.map(\.from))
+    let to = names(messages.map(\.to))
     let full = "\(from.joined(separator: " "))>\(to.joined(separator: " ")) \(words)"
     if full.columns <= width { return full }
     func short(_ names: [String]) -> String { names.count == 1 ? names[0] : "\(names.count) nodes" }

@@ -24,8 +24,8 @@ struct DialsPanel: Panel {
     play.subject(of: id)?.split(separator: " ").map(String.init) ?? []
   }
   private static func dials(in play: Play) -> [ParameterSchema] {
-    let all = play.world.parameters,
-      named = names(in: play).flatMap { name in all.filter { $0.name == name } }
+    let all = play.world.parameters
+    let named = names(in: play).flatMap { name in all.filter { $0.name == name } }
     return named.isEmpty ? all : named
   }
   private static func figures(in play: Play) -> [String] {
@@ -43,7 +43,9 @@ struct DialsPanel: Panel {
   mutating func turnPage() { selected = 0 }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ play: Play, _ frame: PanelFrame) {
-    let theme = frame.theme, isFocused = play.focus == Self.id, dials = Self.dials(in: play)
+    let theme = frame.theme
+    let isFocused = play.focus == Self.id
+    let dials = Self.dials(in: play)
     let grid = Grid(dials, selected: selected, in: rect.inset(by: 1))
     let hidden = dials.indices.count { grid.cell(of: $0) == nil }
     canvas.clipped(to: rect) { canvas in
@@ -53,7 +55,8 @@ struct DialsPanel: Panel {
       ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       for (place, dial) in dials.enumerated() {
         guard let cell = grid.cell(of: place) else { continue }
-        let isSelected = isFocused && place == selected, start = Point(cell.x, cell.y)
+        let isSelected = isFocused && place == selected
+        let start = Point(cell.x, cell.y)
         let value = isSelected ? "< \(dial.value) >" : "  \(dial.value)"
         let text = " \(dial.name.padded(to: grid.nameWidth)) \(value)".fitted(to: cell.width)
         let style = dial.value == .bool(false) ? theme.style(.muted) : .plain
@@ -83,7 +86,8 @@ struct DialsPanel: Panel {
     if play.world.global(dial.name) == value { play.say(Self.sentence(of: dial)) }
   }
   mutating func press(_ click: Click, in rect: Rect, in play: inout Play) -> [Request] {
-    let dials = Self.dials(in: play), grid = Grid(dials, selected: selected, in: rect.inset(by: 1))
+    let dials = Self.dials(in: play)
+    let grid = Grid(dials, selected: selected, in: rect.inset(by: 1))
     if let place = dials.indices.first(where: { grid.cell(of: $0)?.contains(click.point) == true }) {
       selected = place
       play.say(Self.sentence(of: dials[place]))
@@ -99,7 +103,10 @@ struct DialsPanel: Panel {
   /// The places of the dials: in as many columns as have room, and scrolled so that the selected one is seen.
   private struct Grid {
     let nameWidth: Int
-    private let room: Rect, width: Int, count: Int, first: Int
+    private let room: Rect
+    private let width: Int
+    private let count: Int
+    private let first: Int
 
     init(_ dials: [ParameterSchema], selected: Int, in room: Rect) {
       self.room = room

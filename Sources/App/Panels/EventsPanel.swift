@@ -80,8 +80,11 @@ struct EventsPanel: Panel {
   }
 
   private func pane(_ play: Play, _ theme: Theme, in rect: Rect, isFocused: Bool) -> EventsPane {
-    let rows = max(1, rect.height - (rect.height >= 3 ? 2 : 0)), list = list(play), count = list.count
-    let world = play.world, chosen = cursor.flatMap { _ in eventUnderCursor(in: play) }
+    let rows = max(1, rect.height - (rect.height >= 3 ? 2 : 0))
+    let list = list(play)
+    let count = list.count
+    let world = play.world
+    let chosen = cursor.flatMap { _ in eventUnderCursor(in: play) }
     let newest = chosen.map { min(count - 1, max(list.place(of: $0) + rows / 2, rows - 1)) } ?? count - 1
     let lines = newest < 0 ? [] : (max(0, newest - rows + 1)...newest).map { world.traceLine(list[$0]) }
     var pane = EventsPane(
@@ -136,7 +139,8 @@ struct EventsPanel: Panel {
   }
 
   mutating func press(_ click: Click, in rect: Rect, in play: inout Play) -> [Request] {
-    let pane = pane(play, Theme(), in: rect, isFocused: true), row = click.point.y - rect.y - 1
+    let pane = pane(play, Theme(), in: rect, isFocused: true)
+    let row = click.point.y - rect.y - 1
     if pane.isListed, pane.lines.indices.contains(row) { cursor = pane.lines[row].index }
     move(by: 0, in: &play)
     return []
@@ -165,7 +169,8 @@ struct EventsPanel: Panel {
     if let node = filter.node, play.roster.id(named: node) == nil {
       return play.say(unknownName("No node", node, among: play.roster.names))
     }
-    (self.filter, cursor) = (filter, nil)
+    self.filter = filter
+    cursor = nil
     readLines(play, rows: play.size.height, limit: Self.reach)
     let rest = scan.isComplete ? "" : " so far"
     play.status =
@@ -191,12 +196,15 @@ struct EventsPanel: Panel {
     play.isPlaying = false
     if step > 0 { readLines(play, rows: Self.reach, limit: Self.reach) }
     guard let current = eventUnderCursor(in: play) else { return play.say(Self.nothingListed) }
-    let list = list(play), start = list.place(of: current), needle = play.needle.lowercased()
+    let list = list(play)
+    let start = list.place(of: current)
+    let needle = play.needle.lowercased()
     let places =
       step > 0
       ? stride(from: isFirst ? start : start - 1, through: 0, by: -1)
       : stride(from: start + 1, through: list.count - 1, by: 1)
-    let world = play.world, most = min(Self.reach, list.count)
+    let world = play.world
+    let most = min(Self.reach, list.count)
     play.progress.begin("Looking for \(quotedForMessage(play.needle))")
     var count = 0
     let found = places.prefix(Self.reach).first { place in

@@ -27,11 +27,13 @@ struct GanttPanel: Panel {
   /// The name of the table; nil for the one that the lesson names, or the first one.
   private var name: String?
   /// How many columns of the chart are scrolled past from its end, and how many rows from the top.
-  private var offset = 0, top = 0
+  private var offset = 0
+  private var top = 0
   private(set) var wish: PanelWish? = PanelWish(size: Size(76, 8), leastWidth: 40)
 
   private func chart(in play: Play) -> GanttChart? {
-    let tables = Self.tables(of: play.world.schema), name = name ?? play.subject(of: Self.id)
+    let tables = Self.tables(of: play.world.schema)
+    let name = name ?? play.subject(of: Self.id)
     return (tables.first { $0.name == name } ?? tables.first).map { GanttChart($0, play.world) }
   }
   mutating func follow(_ play: Play) {
@@ -48,7 +50,9 @@ struct GanttPanel: Panel {
     if !argument.isEmpty, !names.contains(argument) {
       return play.say(unknownName("No table with begin and end", argument, among: names))
     }
-    (name, offset, top) = (argument.isEmpty ? name : argument, 0, 0)
+    name = argument.isEmpty ? name : argument
+    offset = 0
+    top = 0
     play.status =
       names.isEmpty ? "This system has no table with begin and end." : "Who did what, and when."
   }
@@ -68,7 +72,9 @@ struct GanttPanel: Panel {
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ play: Play, _ frame: PanelFrame) {
     guard !rect.isEmpty else { return }
-    let theme = frame.theme, room = rect.inset(by: 1), isFocused = play.focus == Self.id
+    let theme = frame.theme
+    let room = rect.inset(by: 1)
+    let isFocused = play.focus == Self.id
     let known = chart(in: play)
     guard let chart = known, play.fog == nil, !chart.rows.isEmpty else {
       theme.frame(known?.title ?? "Gantt", isFocused: isFocused).draw(
@@ -80,14 +86,18 @@ struct GanttPanel: Panel {
     }
     theme.frame(chart.title, right: chart.legend, isFocused: isFocused)
       .draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-    let scale = GanttScale(chart, in: room, offset: offset), count = chart.rows.count
+    let scale = GanttScale(chart, in: room, offset: offset)
+    let count = chart.rows.count
     canvas.clipped(to: rect) { canvas in scale.drawAxis(on: &canvas, y: rect.maxY - 1, theme) }
     canvas.clipped(to: room) { canvas in
       // Where there is room, the time that each piece took stands below it.
-      let step = min(3, max(1, (room.height + 1) / count)), isTimed = step * count <= room.height && step > 1
+      let step = min(3, max(1, (room.height + 1) / count))
+      let isTimed = step * count <= room.height && step > 1
       for (place, row) in chart.rows.dropFirst(top.clamped(toLast: count - room.height)).enumerated() {
-        let y = room.y + place * step, node = frame.scene.nodes.first { $0.name == row.name }
-        let isDown = node?.condition == .down, isSelected = node != nil && node?.id == play.selection?.node
+        let y = room.y + place * step
+        let node = frame.scene.nodes.first { $0.name == row.name }
+        let isDown = node?.condition == .down
+        let isSelected = node != nil && node?.id == play.selection?.node
         let style = theme.style(isSelected ? .selection : isDown ? .bad : .text)
         if row.isFirst {
           canvas.write(row.name + (isDown ? "×" : ""), at: Point(room.x + 1, y), style: style)
@@ -106,22 +116,27 @@ struct GanttPanel: Panel {
 /// sign that fills the bars, so that they can be told apart without colours.
 struct GanttChart {
   struct Piece {
-    let name: String, begin: Int64, end: Int64?
+    let name: String
+    let begin: Int64
+    let end: Int64?
     /// The place of its word among those of `state`.
     let state: Int
   }
   /// What one worker did, one piece after the other. Who does several things at once has several rows.
   struct Row {
-    let name: String, isFirst: Bool
+    let name: String
+    let isFirst: Bool
     var pieces: [Piece]
   }
   private(set) var rows: [Row] = []
-  let title: String, now: Int64
+  let title: String
+  let now: Int64
   private let states: [String]
   static let signs: [Unicode.Scalar] = ["█", "░", "▒", "×", "▪", "·"]
 
   init(_ table: TableSchema, _ world: any World) {
-    (title, now) = (table.name, world.now.microseconds)
+    title = table.name
+    now = world.now.microseconds
     let state = table.index(of: "state")
     if let state, case .symbol(let words) = table.fields[state].type { states = words } else { states = [] }
     guard let begin = table.index(of: "begin"), let end = table.index(of: "end") else { return }
@@ -131,14 +146,16 @@ struct GanttChart {
     var pieces: [(who: String, piece: Piece)] = []
     for row in world.rows(of: table.name) ?? [] {
       guard let begin = time(row[begin]) else { continue }
-      let word = state.map { RunGrid.cell(row[$0]) } ?? "", last = time(row[end])
+      let word = state.map { RunGrid.cell(row[$0]) } ?? ""
+      let last = time(row[end])
       let place = states.firstIndex(of: word) ?? (last == nil ? 1 : 0)
       let piece = Piece(name: RunGrid.cell(row[1]), begin: begin, end: last, state: place)
       pieces.append((RunGrid.cell(row[0]), piece))
     }
     pieces.sort { $0.piece.begin < $1.piece.begin }
     // Nodes stand in their order, and others in that of their first work.
-    let workers = pieces.map(\.who), nodes = world.nodes.map(\.name).filter(workers.contains)
+    let workers = pieces.map(\.who)
+    let nodes = world.nodes.map(\.name).filter(workers.contains)
     var names: [String] = []
     for name in nodes + workers where !names.contains(name) { names.append(name) }
     for name in names { add(pieces.filter { $0.who == name }.map(\.piece), of: name) }
@@ -172,15 +189,19 @@ struct GanttChart {
 
 /// Where a time has its place in a chart.
 struct GanttScale {
-  private let start: Int, end: Int, now: Int64
+  private let start: Int
+  private let end: Int
+  private let now: Int64
   /// The time at the first column, and that of one column, in microseconds.
-  private let first: Int64, column: Int64
+  private let first: Int64
+  private let column: Int64
   /// How many columns have no room.
   let hidden: Int
 
   init(_ chart: GanttChart, in room: Rect, offset: Int) {
     start = room.x + 3 + (chart.rows.map(\.name.columns).max() ?? 0)
-    (end, now) = (max(start + 1, room.maxX - 1), chart.now)
+    end = max(start + 1, room.maxX - 1)
+    now = chart.now
     let width = Int64(end - start)
     // The time of the whole chart grows in steps, so that the bars do not move all the time.
     var unit: Int64 = 10_000_000
@@ -196,7 +217,8 @@ struct GanttScale {
 
   /// Writes times into the lower edge of the frame.
   func drawAxis(on canvas: inout Canvas, y: Int, _ theme: Theme) {
-    let second: Int64 = 1_000_000, steps: [Int64] = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000]
+    let second: Int64 = 1_000_000
+    let steps: [Int64] = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000]
     let step = second * (steps.first { $0 * second / column >= 8 } ?? 2_000)
     var time = (first + step - 1) / step * step
     while place(time) + 8 <= end {
@@ -206,9 +228,11 @@ struct GanttScale {
   }
 
   func draw(_ piece: GanttChart.Piece, on canvas: inout Canvas, y: Int, isTimed: Bool, _ theme: Theme) {
-    let last = min(end, piece.end.map(place) ?? place(now) + 1), x = max(start, place(piece.begin))
+    let last = min(end, piece.end.map(place) ?? place(now) + 1)
+    let x = max(start, place(piece.begin))
     guard last > start, x < end else { return }
-    let width = max(1, last - x), name = piece.name.columns <= width ? piece.name : ""
+    let width = max(1, last - x)
+    let name = piece.name.columns <= width ? piece.name : ""
     let roles: [Role] = [.good, .waiting, .accent, .bad]
     let sign = GanttChart.signs[piece.state % GanttChart.signs.count]
     let rest = String(repeating: Character(sign), count: width - name.columns)

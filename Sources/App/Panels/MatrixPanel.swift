@@ -24,19 +24,25 @@ struct MatrixPanel: Panel {
   private(set) var wish: PanelWish? = PanelWish(size: Size(32, 8), leastWidth: 22)
 
   private func table(in play: Play) -> TableSchema? {
-    let tables = play.world.schema.tables, name = name ?? play.subject(of: Self.id)
+    let tables = play.world.schema.tables
+    let name = name ?? play.subject(of: Self.id)
     return tables.first { $0.name == name } ?? tables.last
   }
   /// The rows of a table at one moment. To read them can take as long as the run is, so no frame does it.
   private struct Known: Sendable {
-    let table: String, generation: Int, events: Int, now: Instant, rows: [[Value]]
+    let table: String
+    let generation: Int
+    let events: Int
+    let now: Instant
+    let rows: [[Value]]
   }
   private var known: Known?
   /// More rows than that are not read again while the run plays.
   private static let mostWhilePlaying = 2_000
 
   private mutating func read(_ table: TableSchema, in play: Play) {
-    let session = play.session, events = session.world.eventCount
+    let session = play.session
+    let events = session.world.eventCount
     if let known, known.table == table.name, known.generation == session.generation {
       if known.events == events, known.now == session.now { return }
       if play.isPlaying, known.rows.count > Self.mostWhilePlaying { return }
@@ -67,7 +73,10 @@ struct MatrixPanel: Panel {
     if case .list(let items) = value { .int(items.count) } else { value }
   }
 
-  mutating func turnPage() { (name, offset) = (nil, 0) }
+  mutating func turnPage() {
+    name = nil
+    offset = 0
+  }
   mutating func follow(_ play: Play) {
     guard Self.isOpen(in: play), let table = table(in: play) else { return }
     read(table, in: play)
@@ -82,9 +91,11 @@ struct MatrixPanel: Panel {
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ play: Play, _ frame: PanelFrame) {
     guard !rect.isEmpty, let table = table(in: play) else { return }
-    let theme = frame.theme, isFocused = play.focus == Self.id
+    let theme = frame.theme
+    let isFocused = play.focus == Self.id
     canvas.clipped(to: rect) { canvas in
-      let room = rect.inset(by: 1), width = max(0, room.width - 2)
+      let room = rect.inset(by: 1)
+      let width = max(0, room.width - 2)
       let (grid, count) = grid(table, in: play, width: width)
       theme.frame(
         "Table \(table.name)", right: play.fog == nil ? "\(count)" : "",
@@ -124,7 +135,8 @@ struct MatrixPanel: Panel {
     if !argument.isEmpty, !names.contains(argument) {
       return play.say(unknownName("No table", argument, among: names))
     }
-    (name, offset) = (argument.isEmpty ? name : argument, 0)
+    name = argument.isEmpty ? name : argument
+    offset = 0
     play.status = table(in: play).map { "\($0.name): \($0.sentence)" } ?? "This system has no tables."
   }
 

@@ -11,7 +11,9 @@ package struct PanelID: Hashable, Sendable {
   init(_ rawValue: String) { self.rawValue = rawValue }
 
   // The bars show what is true of all panels, and never have the keys.
-  static let title = PanelID("title"), status = PanelID("status"), footer = PanelID("footer")
+  static let title = PanelID("title")
+  static let status = PanelID("status")
+  static let footer = PanelID("footer")
   package static let bars: [PanelID] = [.title, .status, .footer]
 
   package static let allCases = Panels.types.map { $0.id } + bars
@@ -120,7 +122,9 @@ protocol Panel: Sendable {
 
 /// What all panels of a frame are drawn with.
 struct PanelFrame {
-  let scene: Scene, theme: Theme, cache: DiagramCache
+  let scene: Scene
+  let theme: Theme
+  let cache: DiagramCache
 }
 
 /// The room that a panel would like beside the cluster, with its frame.

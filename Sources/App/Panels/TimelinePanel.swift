@@ -28,7 +28,8 @@ struct TimelinePanel: Panel {
   static func pane(
     of session: Session, _ play: Play, _ theme: Theme, isHidden: Bool = false, isFocused: Bool = false
   ) -> TimelinePane {
-    let world = session.world, lesson = play.lesson
+    let world = session.world
+    let lesson = play.lesson
     let letter = world.schema.description.epoch?.prefix(1).uppercased() ?? ""
     let bands = session.marks.bands.map {
       TimelinePane.Band($0.instant, "\(letter)\($0.epoch)", identity: $0.epoch)

@@ -11,7 +11,10 @@ package struct CardPane: Pane {
   package var theme: Theme
 
   package init(_ card: ReferenceCard, offset: Int, status: String, theme: Theme) {
-    (self.card, self.offset, self.status, self.theme) = (card, offset, status, theme)
+    self.card = card
+    self.offset = offset
+    self.status = status
+    self.theme = theme
   }
   private static let keys = [("↑↓", "scroll"), ("Enter", "retake"), ("Esc", "back")]
 

@@ -4,8 +4,12 @@ import TUI
 /// A small list to choose from, in the middle of the screen.
 package struct ChoicePane: Pane {
   package struct Row: Equatable, Sendable {
-    package var title: String, detail: String
-    package init(_ title: String, _ detail: String = "") { (self.title, self.detail) = (title, detail) }
+    package var title: String
+    package var detail: String
+    package init(_ title: String, _ detail: String = "") {
+      self.title = title
+      self.detail = detail
+    }
   }
   package var title: String
   package var rows: [Row]
@@ -13,7 +17,10 @@ package struct ChoicePane: Pane {
   package var theme: Theme
 
   package init(_ title: String, _ rows: [Row], selected: Int = 0, theme: Theme) {
-    (self.title, self.rows, self.selected, self.theme) = (title, rows, selected, theme)
+    self.title = title
+    self.rows = rows
+    self.selected = selected
+    self.theme = theme
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -33,7 +40,8 @@ package struct ChoicePane: Pane {
 
   /// The row that is drawn at a place; nil where none is.
   package func row(at point: Point, in rect: Rect) -> Int? {
-    let box = box(in: rect), list = list(in: box)
+    let box = box(in: rect)
+    let list = list(in: box)
     let row = top(in: box) + point.y - list.y
     return list.contains(point) && rows.indices.contains(row) ? row : nil
   }

@@ -4,7 +4,8 @@ import TUI
 /// The keys, filtered by what is typed; or the card of what nodes can and cannot do.
 package struct HelpPane: Pane {
   package struct Row: Equatable, Sendable {
-    package var keys: String, title: String
+    package var keys: String
+    package var title: String
     /// The line that does the same now, or an example of one.
     package var command: String
     package var isExample: Bool
@@ -18,8 +19,12 @@ package struct HelpPane: Pane {
       _ keys: String, _ title: String, command: String = "", isExample: Bool = false, disabled: String? = nil,
       heading: String? = nil
     ) {
-      (self.keys, self.title, self.command, self.disabled) = (keys, title, command, disabled)
-      (self.isExample, self.heading) = (isExample, heading)
+      self.keys = keys
+      self.title = title
+      self.command = command
+      self.disabled = disabled
+      self.isExample = isExample
+      self.heading = heading
     }
     /// For a list: the line, or one of many.
     var line: String { command.isEmpty ? "" : isExample ? "e.g. :\(command)" : ":\(command)" }
@@ -34,8 +39,11 @@ package struct HelpPane: Pane {
   package var theme: Theme
 
   package init(_ rows: [Row], filter: String = "", selected: Int = 0, page: Page = .keys, theme: Theme) {
-    (self.rows, self.filter, self.selected) = (rows, filter, selected)
-    (self.page, self.theme) = (page, theme)
+    self.rows = rows
+    self.filter = filter
+    self.selected = selected
+    self.page = page
+    self.theme = theme
   }
 
   /// What a node is, in this program and outside of it.
@@ -112,7 +120,8 @@ package struct HelpPane: Pane {
         }
         continue
       }
-      let row = rows[index], isSelected = index == selected
+      let row = rows[index]
+      let isSelected = index == selected
       let fill = isSelected ? theme.style(.selection) : nil
       if let fill {
         canvas.fill(Rect(x: rect.x, y: y, width: rect.width, height: 1), with: Cell(" ", fill))

@@ -10,9 +10,10 @@ package struct LongTaskPane: Pane {
   package var theme: Theme
 
   package init(_ title: String, share: Double?, detail: String, theme: Theme) {
-    (self.title, self.share, self.detail, self.theme) = (
-      title, share.map { min(1, max(0, $0)) }, detail, theme
-    )
+    self.title = title
+    self.share = share.map { min(1, max(0, $0)) }
+    self.detail = detail
+    self.theme = theme
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {

@@ -16,7 +16,11 @@ package struct MenuView: Equatable, Sendable {
     package init(
       _ title: String, note: String = "", mark: Mark = .none, about: String = "", details: [String] = []
     ) {
-      (self.title, self.note, self.mark, self.about, self.details) = (title, note, mark, about, details)
+      self.title = title
+      self.note = note
+      self.mark = mark
+      self.about = about
+      self.details = details
     }
   }
   package struct Section: Equatable, Sendable {
@@ -44,8 +48,12 @@ package struct MenuView: Equatable, Sendable {
   package var keys: [Key]
 
   package struct Key: Equatable, Sendable {
-    package var key: String, label: String
-    package init(_ key: String, _ label: String) { (self.key, self.label) = (key, label) }
+    package var key: String
+    package var label: String
+    package init(_ key: String, _ label: String) {
+      self.key = key
+      self.label = label
+    }
   }
   package static let usualKeys = [
     Key("↑↓", "choose"), Key("Enter", "open"), Key("Tab", "next section"), Key("?", "help"),
@@ -56,8 +64,12 @@ package struct MenuView: Equatable, Sendable {
     _ sections: [Section], selected: Int = 0, welcome: String? = nil, tally: String = "",
     status: String = "", keys: [Key] = MenuView.usualKeys
   ) {
-    (self.sections, self.selected, self.welcome) = (sections, selected, welcome)
-    (self.tally, self.status, self.keys) = (tally, status, keys)
+    self.sections = sections
+    self.selected = selected
+    self.welcome = welcome
+    self.tally = tally
+    self.status = status
+    self.keys = keys
   }
   var rows: [Row] { sections.flatMap(\.rows) }
   var row: Row? { rows.indices.contains(selected) ? rows[selected] : nil }
@@ -67,7 +79,10 @@ package struct MenuView: Equatable, Sendable {
 package struct MenuPane: Pane {
   package var view: MenuView
   package var theme: Theme
-  package init(_ view: MenuView, theme: Theme) { (self.view, self.theme) = (view, theme) }
+  package init(_ view: MenuView, theme: Theme) {
+    self.view = view
+    self.theme = theme
+  }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
@@ -86,7 +101,8 @@ package struct MenuPane: Pane {
 
   /// The row of the list that is drawn at a place of a screen of that size; nil where none is.
   package func row(at point: Point, on size: Size) -> Int? {
-    let inside = places(in: Rect(size)).list.inset(by: 1), lines = lines(in: inside.height)
+    let inside = places(in: Rect(size)).list.inset(by: 1)
+    let lines = lines(in: inside.height)
     let index = top(lines, inside) + point.y - inside.y
     guard inside.contains(point), lines.indices.contains(index) else { return nil }
     return switch lines[index] {
@@ -96,7 +112,12 @@ package struct MenuPane: Pane {
   }
 
   private struct Places {
-    var title: Rect, welcome: Rect, list: Rect, details: Rect, status: Rect, footer: Rect
+    var title: Rect
+    var welcome: Rect
+    var list: Rect
+    var details: Rect
+    var status: Rect
+    var footer: Rect
   }
   private func places(in rect: Rect) -> Places {
     let (title, below) = rect.split(top: 1)
@@ -172,7 +193,8 @@ package struct MenuPane: Pane {
   }
   /// The section with the selected row, then from the top those that have room.
   private func openSections(in height: Int) -> Set<Int> {
-    var open: Set<Int> = [], start = 0
+    var open: Set<Int> = []
+    var start = 0
     var used = view.sections.reduce(0) { $0 + ($1.rows.isEmpty ? 0 : $1.title.isEmpty ? $1.rows.count : 1) }
     for (number, section) in view.sections.enumerated() {
       let isSelected = section.rows.indices.contains(view.selected - start)
@@ -194,7 +216,8 @@ package struct MenuPane: Pane {
   }
 
   private func drawList(on canvas: inout Canvas, in rect: Rect) {
-    let inside = rect.inset(by: 1), lines = lines(in: inside.height)
+    let inside = rect.inset(by: 1)
+    let lines = lines(in: inside.height)
     let top = top(lines, inside)
     let below = lines.count - top - inside.height
     var frame = theme.frame("Course", isFocused: true)

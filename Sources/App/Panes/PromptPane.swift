@@ -5,14 +5,21 @@ import TUI
 /// the reason in words in a box that points at the place.
 package struct PromptPane: Pane {
   package struct Completion: Equatable, Sendable {
-    package var text: String, detail: String
-    package init(_ text: String, _ detail: String = "") { (self.text, self.detail) = (text, detail) }
+    package var text: String
+    package var detail: String
+    package init(_ text: String, _ detail: String = "") {
+      self.text = text
+      self.detail = detail
+    }
   }
   package struct Problem: Equatable, Sendable {
     /// Counted from 0, in characters of the text.
     package var offset: Int
     package var message: String
-    package init(at offset: Int, _ message: String) { (self.offset, self.message) = (offset, message) }
+    package init(at offset: Int, _ message: String) {
+      self.offset = offset
+      self.message = message
+    }
   }
   package var text: String
   /// Counted from 0, in characters of the text.
@@ -28,8 +35,12 @@ package struct PromptPane: Pane {
     _ text: String, cursor: Int, completions: [Completion] = [], selected: Int? = nil,
     problem: Problem? = nil, theme: Theme
   ) {
-    (self.text, self.cursor, self.completions) = (text, cursor, completions)
-    (self.selected, self.problem, self.theme) = (selected, problem, theme)
+    self.text = text
+    self.cursor = cursor
+    self.completions = completions
+    self.selected = selected
+    self.problem = problem
+    self.theme = theme
   }
 
   /// How many rows it takes at that width, from the bottom of its rect.

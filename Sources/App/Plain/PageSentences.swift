@@ -15,7 +15,10 @@ struct PageSentences: Sendable {
   }
 
   /// A page that belongs to no run of a lesson.
-  init(_ view: LessonView, place: [Int]) { (self.view, self.place) = (view, place) }
+  init(_ view: LessonView, place: [Int]) {
+    self.view = view
+    self.place = place
+  }
 
   /// Whether it is another page than that one.
   func isOther(than old: PageSentences?) -> Bool {

@@ -75,12 +75,16 @@ package struct PlainLesson {
 
 /// Where a lesson that is not finished was left.
 private struct Place {
-  let lesson: String, step: String, number: Int, count: Int
+  let lesson: String
+  let step: String
+  let number: Int
+  let count: Int
 
   init?(_ lesson: LessonRun) {
     guard !lesson.isFinished else { return nil }
     (self.lesson, step) = (lesson.lesson.header.id, lesson.step.id)
-    (number, count) = (lesson.stepIndex + 1, lesson.lesson.steps.count)
+    number = lesson.stepIndex + 1
+    count = lesson.lesson.steps.count
   }
   /// How to come back.
   func sentence(isKept: Bool) -> String {

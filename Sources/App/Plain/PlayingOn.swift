@@ -13,7 +13,8 @@ extension Play {
     guard isPlaying else { return }
     let isShown = lesson?.runEnd != nil && lesson?.stage == .open
     let end = isShown ? lesson?.runEnd ?? session.end : session.now + Self.longestWait
-    let epochs = world.epochCount, reached = heldParts
+    let epochs = world.epochCount
+    let reached = heldParts
     var count = world.traceCount
     while isPlaying {
       let before = (session.now, world.eventCount)

@@ -204,7 +204,8 @@ extension Play {
         (faults($0), $0.violation.time, $0.seed) < (faults($1), $1.violation.time, $1.seed)
       }
       return sorted.prefix(mostSeeds).enumerated().map { index, failure in
-        let count = faults(failure), of = all.count == 1 ? "1 seed" : "\(all.count) seeds"
+        let count = faults(failure)
+        let of = all.count == 1 ? "1 seed" : "\(all.count) seeds"
         let size = count == 1 ? "1 fault" : "\(count) faults"
         return Choice.Row(
           title: "seed \(failure.seed): \(size), at \(clock(failure.violation.time)) s",

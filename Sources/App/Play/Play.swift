@@ -149,7 +149,8 @@ package struct Play: Sendable {
       status = "Welcome back. Press Space to play, or Enter to continue."
     }
     guard let node = recording.fog.flatMap({ roster.id(named: $0) }) else { return }
-    (fog, selection) = (node, .node(node))
+    fog = node
+    selection = .node(node)
     followPanels()
   }
   private mutating func begin(_ run: LessonRun) {
@@ -222,7 +223,8 @@ package struct Play: Sendable {
     isPlaying = false
     if isAtPlayEnd { return pause(endOfRun) }
     if let fog { return step(toEventKnownTo: fog) }
-    let records = world.traceCount, waiting = world.nodes.map(\.waiting)
+    let records = world.traceCount
+    let waiting = world.nodes.map(\.waiting)
     if let end = lesson?.playEnd, session.nextTime.map({ $0 > end }) ?? true {
       session.seek(to: end)
       if session.now < end { session.advance(by: end - session.now) }
@@ -317,7 +319,8 @@ package struct Play: Sendable {
   /// The page has changed: its run may begin, its question takes the keys.
   mutating func turnPage() {
     panels.turnPage()
-    (putAway, painting) = (nil, nil)
+    putAway = nil
+    painting = nil
     // What was asked for on another page is seldom what this one is about.
     prompts.lastOperation = nil
     fog = nil
@@ -366,7 +369,8 @@ package struct Play: Sendable {
   static func comfortable(for world: any World, end: Instant?) -> Speed {
     let nodes = world.roster.nodes.indices.map { NodeID($0) }
     // Of a single node all that there is to follow is the way of a call to it and back.
-    let isAlone = nodes.count == 1, ends = isAlone ? Array(world.roster.ids) : nodes
+    let isAlone = nodes.count == 1
+    let ends = isAlone ? Array(world.roster.ids) : nodes
     let delays = ends.flatMap { from in
       ends.filter { $0 != from }.map { world.link(from: from, to: $0).delay.typical }
     }

@@ -97,7 +97,8 @@ extension Play {
     case .seek(.by(let time, let isBack)):
       state.runs.seek(to: isBack ? max(.zero, state.runs.now - time) : state.runs.now + time)
     case .mark(let isNext):
-      let now = state.runs.now, marks = state.runs.marks
+      let now = state.runs.now
+      let marks = state.runs.marks
       guard let found = isNext ? marks.first(where: { $0 > now }) : marks.last(where: { $0 < now }) else {
         status = isNext ? Self.noMark(in: state.runs) : "No earlier markers."
         return true
@@ -143,7 +144,8 @@ extension Play {
 
   func comparePane(_ theme: Theme) -> ComparePane? {
     guard let state = comparing else { return nil }
-    let runs = state.runs, own = runs.ownCommands
+    let runs = state.runs
+    let own = runs.ownCommands
     let sides = [(runs.left, own.left), (runs.right, own.right)].map {
       session, commands -> ComparePane.Side in
       var tape = TimelinePanel.pane(of: session, self, theme)
@@ -173,7 +175,8 @@ extension Play {
     let until =
       first.instant == .zero ? "Different from the start" : "Identical until \(clock(first.instant)) s"
     let names = (runs.left.name, runs.right.name)
-    let left = Self.telling(first.left), right = Self.telling(first.right)
+    let left = Self.telling(first.left)
+    let right = Self.telling(first.right)
     let nodes = first.nodes.first { $0.node != nil }
     let isWorthTelling = { (line: TraceView?) in line.map { Self.rank($0) < 3 } ?? false }
     if let node = nodes, let id = node.node, !isWorthTelling(left), !isWorthTelling(right),

@@ -10,7 +10,10 @@ extension Scene {
     var scene = self
     scene.now = own.reading(at: now)
     scene.nodes = nodes.map { $0.id == id ? $0.seenByItself(own) : $0.unknown }
-    (scene.flights, scene.losses, scene.links, scene.sides) = ([], [], [:], [])
+    scene.flights = []
+    scene.losses = []
+    scene.links = [:]
+    scene.sides = []
     scene.history = history.filter { $0.client == id }.map { $0.dated(own) }
     return scene
   }

@@ -69,7 +69,8 @@ extension Play {
   func paneRows(of help: Help) -> [HelpPane.Row] {
     var last: String?
     return rows(of: help).map { row in
-      let line = lineNow(row), command = line ?? example(row)
+      let line = lineNow(row)
+      let command = line ?? example(row)
       var drawn = HelpPane.Row(
         row.keys.map(\.description).joined(separator: " "), titleNow(row), command: command,
         isExample: line == nil && !command.isEmpty, disabled: reason(against: row.action))
@@ -153,12 +154,16 @@ extension Play {
       overlay = nil
       return rows[ifPresent: help.selected].map { perform($0.action) } ?? []
     case .backspace where help.filter.isEmpty: overlay = nil
-    case .backspace: (help.filter, help.selected) = (String(help.filter.dropLast()), 0)
+    case .backspace:
+      help.filter = String(help.filter.dropLast())
+      help.selected = 0
     case .control("p"): help = Help(.palette)
     case .character("q") where isCommand: overlay = nil
     case .character("m") where isCommand: help.page = help.page == .keys ? .machine : .keys
     case .character("/") where isCommand: break
-    case .character(let scalar): (help.filter, help.selected) = (help.filter + String(Character(scalar)), 0)
+    case .character(let scalar):
+      help.filter = help.filter + String(Character(scalar))
+      help.selected = 0
     default: break
     }
     help.selected = help.selected.clamped(toLast: rows.count - 1)

@@ -41,7 +41,8 @@ extension Play {
     }
     var click = click
     if panel != .timeline, focus != panel, panelsInOrder.contains(panel) {
-      (focus, click.givesKeys) = (panel, true)
+      focus = panel
+      click.givesKeys = true
     }
     return change(panel) { $0.press(click, in: rect, in: &$1) } ?? []
   }

@@ -178,7 +178,8 @@ extension Play {
           Choice.Row(title: title, detail: parameter.sentence, line: line(""), about: parameter.sentence)
         ]
       }
-      let now = parameter.value.description, first = values.first { $0 != now }
+      let now = parameter.value.description
+      let first = values.first { $0 != now }
       return values.map { value in
         // What the dial is about is said once: it is no account of each value.
         let detail = value == now ? "current value" : value == first ? parameter.sentence : ""
@@ -209,8 +210,12 @@ extension Play {
       status = "R \(reason)."
       return
     }
-    var name = "changed", number = 2
-    while session.bookmark(named: name) != nil { (name, number) = ("changed\(number)", number + 1) }
+    var name = "changed"
+    var number = 2
+    while session.bookmark(named: name) != nil {
+      name = "changed\(number)"
+      number = number + 1
+    }
     chooseDial(then: name)
   }
 
@@ -248,7 +253,8 @@ extension Play {
     var prompt = prompt
     switch key {
     case .escape:
-      (overlay, prompts.pasted) = (nil, [])
+      overlay = nil
+      prompts.pasted = []
       if prompt.isHint { status = "Skipped. Press H for the next line of the solution." }
       return []
     case .enter: return enter(prompt)

@@ -29,7 +29,8 @@ extension Play {
     change(view.panel) { $0.show(view.argument, in: &$1) }
   }
   mutating func setPicture(_ panel: PanelID) {
-    (picture, isSpaceTimePutAway) = (panel, false)
+    picture = panel
+    isSpaceTimePutAway = false
     painting?.coveredPicture = nil
   }
   /// What the lesson wants in the cluster's place on a screen of that size.
@@ -45,7 +46,8 @@ extension Play {
   }
   /// The screen has another size: what the lesson wants may have room beside the cluster now, or no longer.
   mutating func followSize(from old: Size) {
-    let before = namedPicture(on: old), after = namedPicture(on: size)
+    let before = namedPicture(on: old)
+    let after = namedPicture(on: size)
     if before != after, picture == before {
       if focus == before { focus = after }
       setPicture(after)
@@ -94,7 +96,8 @@ extension Play {
   /// none, or where it is far.
   var wayToHiddenPanel: String? {
     guard let lesson, comparing == nil, !named.isEmpty else { return nil }
-    let cycle = panelsInOrder, layout = layout
+    let cycle = panelsInOrder
+    let layout = layout
     let start = cycle.firstIndex(of: focus) ?? 0
     let ahead = (1...2).compactMap { cycle.indices.cycle(from: start, by: $0) }.map { cycle[$0] }
     guard let end = ahead.firstIndex(where: { named.contains($0) && layout[$0] == nil }) else { return nil }

@@ -138,7 +138,8 @@ extension Play {
       return [(numbers, "other side"), ("space", "selected"), ("enter", "partition"), ("esc", "cancel")]
     }
     if let own = panels[focus]?.footer(in: self) { return own }
-    let hidden = wayToHiddenPanel, hasOwnEnter = CommandTable.row(for: .enter(focus)) != nil
+    let hidden = wayToHiddenPanel
+    let hasOwnEnter = CommandTable.row(for: .enter(focus)) != nil
     return wanted(hidden).compactMap { action in
       guard let row = CommandTable.row(for: action), let label = row.label else { return nil }
       if let panel = row.panel, panel != focus { return nil }
@@ -160,7 +161,8 @@ extension Play {
   private var numbers: String { roster.count > 9 ? "1-\(roster.count)" : "1-9" }
   /// What the footer would offer, the most wanted first.
   private func wanted(_ hidden: String?) -> [Action] {
-    let own = Panels.type(of: focus), keys = own?.keys.filter { $0.label != nil }.map(\.action) ?? []
+    let own = Panels.type(of: focus)
+    let keys = own?.keys.filter { $0.label != nil }.map(\.action) ?? []
     let (first, later): ([Action], [Action]) = own?.keysComeFirst == false ? ([], keys) : (keys, [])
     var wanted: [Action] =
       lesson?.isQuestionOpen == true && focus == .lesson
@@ -249,7 +251,8 @@ extension App {
       plays[0].drawCluster(on: &shownFrame, theme: theme, cache: cache)
       return shownFrame
     }
-    (sinceText, sinceCluster) = (.zero, .zero)
+    sinceText = .zero
+    sinceCluster = .zero
     shownFrame = Canvas(size)
     draw(on: &shownFrame)
     return shownFrame

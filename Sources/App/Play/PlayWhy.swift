@@ -298,7 +298,8 @@ extension Play {
   /// `when the timer promote went off`: an event as the reason of something.
   func causeText(_ index: Int) -> String {
     let line = world.traceLine(index)
-    let other = line.other.map(roster.name) ?? "", node = line.node.map(roster.name) ?? ""
+    let other = line.other.map(roster.name) ?? ""
+    let node = line.node.map(roster.name) ?? ""
     return switch line.kind {
     case .command: "by the command \(line.text)"
     case .timer: "when the \(line.text) fired"

@@ -90,7 +90,8 @@ extension Play {
     status = ""
     return ["\(choice.title):"]
       + choice.rows.map { row in
-        let (mark, label) = (row.title.prefix(1), row.title.dropFirst(2))
+        let mark = row.title.prefix(1)
+        let label = row.title.dropFirst(2)
         return "- \(mark == "■" ? "holds" : "does not hold"): \(label); \(row.detail) (\(row.line))"
       }
   }

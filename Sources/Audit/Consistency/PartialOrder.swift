@@ -20,8 +20,14 @@ extension Consistency {
     case promised(read: Int, String)
   }
   struct Edge {
-    let from: Int, to: Int, why: Why
-    init(_ from: Int, _ to: Int, _ why: Why) { (self.from, self.to, self.why) = (from, to, why) }
+    let from: Int
+    let to: Int
+    let why: Why
+    init(_ from: Int, _ to: Int, _ why: Why) {
+      self.from = from
+      self.to = to
+      self.why = why
+    }
   }
 
   /// A partial order of accesses, with a reason for each edge: an acyclic graph with its transitive closure.
@@ -36,7 +42,8 @@ extension Consistency {
 
     init(_ accesses: Accesses, keepsSessions: Bool, _ budget: Budget) throws(Overrun) {
       let count = accesses.all.count
-      (self.accesses, self.keepsSessions) = (accesses, keepsSessions)
+      self.accesses = accesses
+      self.keepsSessions = keepsSessions
       width = (count + 63) / 64
       // Twice, because the check of causal memory extends a copy for each process.
       try budget.fits(bytes: 2 * count * (width * 8 + 64))
@@ -78,7 +85,8 @@ extension Consistency {
     /// The shortest path from one access to another that follows it.
     func path(from start: Int, to end: Int) -> [Edge] {
       var arrivals: [Edge?] = Array(repeating: nil, count: edges.count)
-      var queue = [start], next = 0
+      var queue = [start]
+      var next = 0
       while next < queue.count, arrivals[end] == nil {
         let access = queue[next]
         next += 1
@@ -109,7 +117,8 @@ extension Consistency.Accesses {
   func dependencies(_ edges: [Consistency.Edge]) -> [Dependency] { edges.map(dependency) }
 
   private func dependency(_ edge: Consistency.Edge) -> Dependency {
-    let (from, to) = (words(edge.from), words(edge.to))
+    let from = words(edge.from)
+    let to = words(edge.to)
     let (kind, reason): (Dependency.Kind, String) =
       switch edge.why {
       case .process: (.process, "\(name(edge.from)) issued \(from) before \(to)")

@@ -108,7 +108,8 @@ extension Consistency {
     private var state: [UInt32]
     private var order: [Int] = []
     private var best: [Int] = []
-    private var certain = 0, mostCertain = -1
+    private var certain = 0
+    private var mostCertain = -1
     private var waiting: [Int] = []
 
     init(_ accesses: Accesses) {
@@ -144,7 +145,8 @@ extension Consistency {
         guard !frames.isEmpty else { return Deepest(order: best, stuck: waiting.min() ?? 0) }
         let choice = frames[frames.count - 1].choices.removeLast()
         let frame = frames[frames.count - 1]
-        (state, certain) = (frame.state, frame.certain)
+        state = frame.state
+        certain = frame.certain
         order.removeLast(order.count - frame.placed)
         try budget.spend()
         place(choice)
@@ -189,7 +191,8 @@ extension Consistency {
     /// The writes that may come next. Those that a waiting read needs come last, because the search tries the
     /// last one first.
     private func choices() -> [Int] {
-      var others: [Int] = [], wanted: [Int] = []
+      var others: [Int] = []
+      var wanted: [Int] = []
       func add(_ choice: Int, _ write: Int) {
         let isWanted = sessions.indices.contains { process in
           guard let read = head(process), !accesses.all[read].isWrite else { return false }

@@ -14,7 +14,9 @@ extension Consistency.Accesses {
   /// What a process has seen before its next access. The arrays have an entry for each key.
   private struct Memory {
     var order: Consistency.PartialOrder
-    var learnt: [[Learnt]], seen: [[Int]], isBroken: [Bool]
+    var learnt: [[Learnt]]
+    var seen: [[Int]]
+    var isBroken: [Bool]
     var met: Set<Int> = []
     init(_ order: Consistency.PartialOrder, keys: Int) {
       self.order = order
@@ -105,7 +107,8 @@ extension Consistency.Accesses {
   /// read, and so on.
   private func follow(_ start: Learnt, _ sources: [Consistency.Source?], _ memory: inout Memory) {
     guard memory.met.insert(start.write).inserted else { return }
-    var queue = [start], next = 0
+    var queue = [start]
+    var next = 0
     while next < queue.count {
       let item = queue[next]
       next += 1

@@ -15,7 +15,9 @@ package struct Bank: Sendable {
 
   /// - Parameter accounts: the number of accounts, which are numbered from 0; nil allows any account.
   package init(total: Int = defaultTotal, accounts: Int? = nil, allowsNegativeBalances: Bool = false) {
-    (self.total, self.accounts, self.allowsNegativeBalances) = (total, accounts, allowsNegativeBalances)
+    self.total = total
+    self.accounts = accounts
+    self.allowsNegativeBalances = allowsNegativeBalances
   }
 
   /// The ways in which a read can be wrong, by Jepsen's names. A read counts for the first that applies.

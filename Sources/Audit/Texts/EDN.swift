@@ -17,16 +17,23 @@ package struct EDN: Sendable {
     case tagged(String, EDN)
   }
   package struct Entry: Hashable, Sendable {
-    package var key: EDN, value: EDN
-    package init(_ key: EDN, _ value: EDN) { (self.key, self.value) = (key, value) }
+    package var key: EDN
+    package var value: EDN
+    package init(_ key: EDN, _ value: EDN) {
+      self.key = key
+      self.value = value
+    }
     fileprivate var pair: EDN { EDN(.vector([key, value])) }
   }
   package var form: Form
   /// The offset in the text in bytes, counted from 0, and the line, counted from 1.
-  package var offset: Int, line: Int
+  package var offset: Int
+  package var line: Int
 
   package init(_ form: Form, offset: Int = 0, line: Int = 1) {
-    (self.form, self.offset, self.line) = (form, offset, line)
+    self.form = form
+    self.offset = offset
+    self.line = line
   }
 }
 
@@ -55,7 +62,8 @@ extension EDN.Form: Hashable {
 
   /// Whether two collections are equal when their order does not count.
   private static func hasSame(_ a: [EDN], _ b: [EDN]) -> Bool {
-    let (all, others) = (Interner(a), Interner(b))
+    let all = Interner(a)
+    let others = Interner(b)
     return a.count == b.count && all.elements.count == others.elements.count
       && all.elements.allSatisfy { others.find($0) != nil }
   }

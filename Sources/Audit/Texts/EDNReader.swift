@@ -25,7 +25,10 @@ package struct EDNReader {
   /// Parses a part of a text. `line` is the line in which the part begins.
   init(_ source: SourceText, in range: Range<Int>? = nil, line: Int = 1, isJSON: Bool = false) {
     let range = range ?? 0..<source.bytes.count
-    (self.source, at, end, self.line) = (source, range.lowerBound, range.upperBound, line)
+    self.source = source
+    at = range.lowerBound
+    end = range.upperBound
+    self.line = line
     self.isJSON = isJSON
   }
 
@@ -38,7 +41,8 @@ package struct EDNReader {
 
   /// All elements of a text.
   package static func read(_ text: String) throws(Diagnostic) -> [EDN] {
-    var reader = EDNReader(text), elements: [EDN] = []
+    var reader = EDNReader(text)
+    var elements: [EDN] = []
     while let element = try reader.next() { elements.append(element) }
     return elements
   }
@@ -97,7 +101,8 @@ package struct EDNReader {
 
   private mutating func element(depth: Int) throws(Diagnostic) -> EDN {
     guard depth <= Self.deepest else { throw tooDeep(at) }
-    let start = at, line = line
+    let start = at
+    let line = line
     return EDN(try form(depth: depth), offset: start, line: line)
   }
 
@@ -134,7 +139,8 @@ package struct EDNReader {
   private mutating func elements(
     behind open: String, until close: Character, depth: Int
   ) throws(Diagnostic) -> [EDN] {
-    let start = at, firstLine = line
+    let start = at
+    let firstLine = line
     var elements: [EDN] = []
     at += open.utf8.count
     while true {

@@ -177,7 +177,8 @@ extension SourceText {
   /// Parses a text between quotes. Returns it, the offset behind it, and the number of line breaks in it.
   func quoted(from start: Int, to end: Int) throws(Diagnostic) -> (text: String, next: Int, lines: Int) {
     var units: [UInt8] = []
-    var at = start + 1, lines = 0
+    var at = start + 1
+    var lines = 0
     while at < end {
       switch bytes[at] {
       case UInt8(ascii: "\""): return (String(decoding: units, as: UTF8.self), at + 1, lines)

@@ -16,7 +16,8 @@ struct HistoryEvent {
   var index: Int?
   /// For an `info`: whether the operation has ended, although its result is unknown.
   var hasEnded = false
-  var offset: Int, line: Int
+  var offset: Int
+  var line: Int
 }
 
 /// Parses the events of a history one by one. It returns nil for events of the nemesis, which injects the
@@ -25,7 +26,10 @@ struct HistoryEventReader {
   let source: SourceText
   /// Whether each value is a pair `[key value]`.
   let independent: Bool
-  init(_ source: SourceText, independent: Bool) { (self.source, self.independent) = (source, independent) }
+  init(_ source: SourceText, independent: Bool) {
+    self.source = source
+    self.independent = independent
+  }
 
   private static let example = "{:process 0, :type :invoke, :f :write, :value 5}"
 
@@ -128,8 +132,12 @@ struct HistoryEventReader {
   private func kind(_ element: EDN) throws(Diagnostic) -> HistoryEvent.Kind {
     if let kind = element.word.flatMap(HistoryEvent.Kind.init) { return kind }
     // JSON has texts where EDN has keywords.
-    var (found, colon) = (element.description, ":")
-    if case .text(let text) = element.form { (found, colon) = (text, "") }
+    var found = element.description
+    var colon = ":"
+    if case .text(let text) = element.form {
+      found = text
+      colon = ""
+    }
     let known = HistoryEvent.Kind.allCases.map { colon + $0.rawValue }
     throw source.diagnostic(
       at: element.offset,

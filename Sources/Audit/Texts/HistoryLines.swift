@@ -64,7 +64,8 @@ struct HistoryLines {
     guard let process = try elements.next() else { return nil }
     // The rest of a nemesis line may be anything.
     if reader.isNemesis(process) { return nil }
-    let kind = try elements.next(), function = try elements.next()
+    let kind = try elements.next()
+    let function = try elements.next()
     let isAnswer = kind?.form == .keyword("invoke") || kind?.form == .keyword("ok")
     var value: EDN?
     // What an operation without a result has as its value may be an error of any form.
@@ -83,7 +84,8 @@ struct HistoryLines {
     let isTimeout = value?.form == .keyword("timed-out") || error.contains(":timed-out")
     if event.kind == .fail, event.function == "read", isTimeout {
       // The result of the read is unknown, but the read has ended, and its process goes on.
-      (event.kind, event.hasEnded) = (.info, true)
+      event.kind = .info
+      event.hasEnded = true
     }
     return event
   }
@@ -138,7 +140,8 @@ extension HistoryLines {
         let name = source.text(process).split { !$0.isLetter }.last
         if name != "nemesis", name != "type", !isKeyword(process) { return process.lowerBound }
       }
-      (process, type) = (type, function)
+      process = type
+      type = function
     }
     return nil
   }

@@ -13,7 +13,10 @@ struct HistoryPairing {
   /// Whether an operation whose value is a list of micro-operations is a `txn`, whatever its `:f` says.
   private let transactions: Bool
 
-  init(_ source: SourceText, transactions: Bool) { (self.source, self.transactions) = (source, transactions) }
+  init(_ source: SourceText, transactions: Bool) {
+    self.source = source
+    self.transactions = transactions
+  }
 
   mutating func add(_ event: HistoryEvent) throws(Diagnostic) {
     if let index = event.index {

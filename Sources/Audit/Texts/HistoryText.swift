@@ -102,7 +102,8 @@ package enum HistoryText {
   private static func read(
     _ lines: inout HistoryLines, of source: SourceText, into pairing: inout HistoryPairing
   ) throws(Diagnostic) {
-    var start = 0, number = 1
+    var start = 0
+    var number = 1
     while start < source.bytes.count {
       let line = source.line(at: start)
       if let event = try lines.event(line, number) { try pairing.add(event) }

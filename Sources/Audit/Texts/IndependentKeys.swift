@@ -13,11 +13,13 @@ extension History {
     var witness: Int?
     for (index, call) in calls.enumerated() {
       guard call.key == nil, call.function != "txn" else { return nil }
-      let asked = call.input.pair, told = call.output.pair
+      let asked = call.input.pair
+      let told = call.output.pair
       guard let key = (asked ?? told)?.key, asked != nil || call.input == .none,
         told != nil || call.output == .none, told == nil || told?.key == key
       else { return nil }
-      (history.calls[index].key, history.calls[index].input) = (key, asked?.value ?? .none)
+      history.calls[index].key = key
+      history.calls[index].input = asked?.value ?? .none
       history.calls[index].output = told?.value ?? .none
       let isPairOfPair = call.function == "cas" && key.isPair == false && asked?.value.isPair == true
       let isQuestion =

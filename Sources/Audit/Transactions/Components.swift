@@ -21,12 +21,16 @@ struct Components {
 
   /// - Parameter keepsApart: forbid two rw edges in a row.
   init(_ graph: DependencyGraph, allowed: DependencyGraph.Kind, keepsApart: Bool) {
-    (self.graph, self.allowed, self.keepsApart) = (graph, allowed, keepsApart)
+    self.graph = graph
+    self.allowed = allowed
+    self.keepsApart = keepsApart
     let places = graph.nodes * (keepsApart ? 2 : 1)
     numbers = [Int](repeating: -1, count: places)
     low = [Int](repeating: -1, count: places)
     for place in 0..<places where low[place] < 0 { explore(place) }
-    (stack, path, low) = ([], [], [])
+    stack = []
+    path = []
+    low = []
   }
 
   func number(_ node: Int, afterRead: Bool) -> Int {

@@ -34,7 +34,8 @@ struct CyclePattern {
   /// The facts about a path that decide which edges may follow.
   struct Progress: OptionSet {
     let rawValue: UInt8
-    static let hasVariant = Progress(rawValue: 1), endsInRead = Progress(rawValue: 2)
+    static let hasVariant = Progress(rawValue: 1)
+    static let endsInRead = Progress(rawValue: 2)
     /// For `nonadjacent`: the path has a second rw edge. For `adjacent`: it has its first two edges.
     static let hasSecond = Progress(rawValue: 4)
     /// The path has only its first edge.
@@ -84,7 +85,8 @@ struct CyclePattern {
 /// earliest transaction wins.
 struct CycleSearch {
   struct Hop {
-    var from: Int, to: Int
+    var from: Int
+    var to: Int
     var kind: DependencyGraph.Kind
     var label: DependencyGraph.Label
   }
@@ -99,7 +101,8 @@ struct CycleSearch {
   /// For each pair of a node and a progress: the last search that reached it, the pair before it, and the
   /// edge between them.
   private var seen: [Int]
-  private var parents: [Int], entries: [Int]
+  private var parents: [Int]
+  private var entries: [Int]
   private var round = 0
 
   init(_ graph: DependencyGraph) {
@@ -160,7 +163,8 @@ struct CycleSearch {
           }
         }
       }
-      (level, next) = (next, [])
+      level = next
+      next = []
       length += 1
     }
     return nil
@@ -175,7 +179,9 @@ struct CycleSearch {
     guard seen[place] != round,
       components.number(node, afterRead: progress.contains(.endsInRead)) == home
     else { return }
-    (seen[place], parents[place], entries[place]) = (round, parent, edge)
+    seen[place] = round
+    parents[place] = parent
+    entries[place] = edge
     list.append(place)
   }
 

@@ -7,8 +7,11 @@ struct DependencyGraph {
   /// The kind of an edge. Edges from a range node have no kind.
   struct Kind: OptionSet {
     let rawValue: UInt8
-    static let ww = Kind(rawValue: 1), wr = Kind(rawValue: 2), rw = Kind(rawValue: 4)
-    static let process = Kind(rawValue: 8), realtime = Kind(rawValue: 16)
+    static let ww = Kind(rawValue: 1)
+    static let wr = Kind(rawValue: 2)
+    static let rw = Kind(rawValue: 4)
+    static let process = Kind(rawValue: 8)
+    static let realtime = Kind(rawValue: 16)
     /// Added to `ww` or `rw` when only real time shows which version is newer.
     static let timed = Kind(rawValue: 32)
     static let data: Kind = [.ww, .wr, .rw]
@@ -37,7 +40,10 @@ struct DependencyGraph {
   private(set) var edges: [Edge] = []
   private(set) var starts: [Int] = []
 
-  init(transactions: Int) { (self.transactions, nodes) = (transactions, transactions) }
+  init(transactions: Int) {
+    self.transactions = transactions
+    nodes = transactions
+  }
 
   mutating func link(_ from: Int, _ to: Int, _ kind: Kind, _ label: Label = Label()) {
     if !kind.isDisjoint(with: .data) { hasData = true }
@@ -86,7 +92,8 @@ struct Row {
     _ from: Int, _ range: Range<Int>, _ kind: DependencyGraph.Kind, _ label: DependencyGraph.Label,
     in graph: inout DependencyGraph
   ) {
-    var (low, high) = (range.lowerBound + members.count, range.upperBound + members.count)
+    var low = range.lowerBound + members.count
+    var high = range.upperBound + members.count
     while low < high {
       if low & 1 == 1 {
         graph.link(from, node(low), kind, label)
@@ -96,7 +103,8 @@ struct Row {
         high -= 1
         graph.link(from, node(high), kind, label)
       }
-      (low, high) = (low / 2, high / 2)
+      low = low / 2
+      high = high / 2
     }
   }
 

@@ -16,7 +16,8 @@ struct ListVersions {
   private(set) var anomalies = FoundAnomalies()
 
   private struct Read {
-    var transaction: Int, step: Int
+    var transaction: Int
+    var step: Int
     var distinct: Int
   }
 
@@ -69,7 +70,8 @@ struct ListVersions {
       let agreed = zip(elements(read).prefix(read.distinct), all).prefix { $0 == $1 }.count
       guard agreed < read.distinct else { continue }
       shared = min(shared, agreed)
-      let (one, other) = (history.transactions[read.transaction].steps[read.step], elements(longest))
+      let one = history.transactions[read.transaction].steps[read.step]
+      let other = elements(longest)
       anomalies.add(
         FoundAnomaly(
           anomaly: .incompatibleOrder, key: key,
@@ -160,7 +162,8 @@ extension ListVersions {
     }
     for read in reads[key] {
       let seen = elements(read)
-      let (reader, label) = (read.transaction, DependencyGraph.Label(key: key, step: read.step))
+      let reader = read.transaction
+      let label = DependencyGraph.Label(key: key, step: read.step)
       if let from = seen.last(where: { history.committedWriter($0) != nil }),
         let writer = history.committedWriter(from), writer != reader
       {

@@ -40,7 +40,8 @@ struct Reads {
     guard let last = step.elements.last, let writer = history.elements[last].writer, writer != reader,
       let later = history.elements[last].successor, !step.elements.contains(later)
     else { return }
-    let (name, next) = (history.named(last), history.named(later))
+    let name = history.named(last)
+    let next = history.named(later)
     anomalies.add(
       FoundAnomaly(
         anomaly: .g1b, key: step.key, transactions: [reader, writer],

@@ -10,14 +10,17 @@ import Engine
 struct RegisterVersions {
   private let history: TransactionHistory
   /// The reads of each value, and the reads of the initial value of each key.
-  private var readers: [[Read]], firstReaders: [[Read]]
+  private var readers: [[Read]]
+  private var firstReaders: [[Read]]
   /// For each value: the transactions that read it and then wrote to its key. For each key: the transactions
   /// that committed a write to it.
-  private var successors: [[Int]], writers: [[Int]]
+  private var successors: [[Int]]
+  private var writers: [[Int]]
   private(set) var anomalies = FoundAnomalies()
 
   private struct Read {
-    var transaction: Int, step: Int
+    var transaction: Int
+    var step: Int
   }
 
   init(_ history: TransactionHistory, within bounds: Bounds) {
@@ -59,7 +62,8 @@ struct RegisterVersions {
   }
 
   private mutating func findDirtyUpdate(of element: Int, by writer: Int) {
-    let (key, lost) = (history.elements[element].key, history.elements[element].writer)
+    let key = history.elements[element].key
+    let lost = history.elements[element].writer
     guard history.isAborted(element), let lost, let new = history.lastWrite(of: writer, to: key) else {
       return
     }
@@ -101,7 +105,8 @@ struct RegisterVersions {
         sentence: "The values of \(history.keys[key]) overwrote each other in a cycle: "
           + replaced.joined(separator: ", ") + ".",
         cycle: hops.indices.map { index in
-          let (from, to) = (writers[index], writers[(index + 1) % writers.count])
+          let from = writers[index]
+          let to = writers[(index + 1) % writers.count]
           let step = readers[values[index]].first { $0.transaction == to }?.step ?? -1
           return .init(
             from: from, to: to, kind: .wr, label: .init(key: key, element: values[index], step: step))
@@ -172,7 +177,8 @@ extension RegisterVersions {
   /// The last value that a transaction wrote to a key. Among the transactions that wrote or read it,
   /// `firstEnd` is the first end and `lastBegin` is the last beginning.
   private struct Seen {
-    var element: Int, writer: Int
+    var element: Int
+    var writer: Int
     var firstEnd: Int?
     var lastBegin: Int
   }

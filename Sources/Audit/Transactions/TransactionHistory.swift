@@ -52,7 +52,9 @@ struct TransactionHistory {
   private(set) var isIncomplete = false
 
   init(_ history: History, as kind: Transactions.Kind, initial: Value = .none) throws(TransactionError) {
-    (self.kind, base, self.initial) = (kind, history, initial)
+    self.kind = kind
+    base = history
+    self.initial = initial
     // All writes are collected first, so that a read finds its writer anywhere in the history.
     for call in base.calls.indices {
       let steps = try writes(of: call)
@@ -160,7 +162,8 @@ extension TransactionHistory {
   private mutating func addReads(of call: Int) throws(TransactionError) {
     let asked = base.calls[call].input
     let answer = base.calls[call].output
-    let (before, after) = (try operations(asked, of: call), try operations(answer, of: call))
+    let before = try operations(asked, of: call)
+    let after = try operations(answer, of: call)
     guard before.count == after.count else { throw error(call, .notTheAnswer(answer, to: asked)) }
     for (index, (question, operation)) in zip(before, after).enumerated() {
       guard question.isWrite == operation.isWrite, question.key == operation.key,

@@ -60,7 +60,8 @@ package enum Transactions {
     _ all: [FoundAnomaly], _ level: IsolationLevel, _ words: TransactionWords, obstacle: Obstacle?
   ) -> Report {
     let severity = Anomaly.allCases
-    var wrong: [Finding] = [], allowed: [Finding] = []
+    var wrong: [Finding] = []
+    var allowed: [Finding] = []
     for anomaly in severity {
       for found in all where found.anomaly == anomaly {
         let isWrong = level.proscribes(anomaly) || found.implied.map(level.proscribes) ?? false

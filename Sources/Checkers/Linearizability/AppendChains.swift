@@ -34,7 +34,8 @@ struct AppendChains {
 
   /// - Parameter calls: the operations on one key, as indices of `History.calls`.
   init(_ calls: [Int], of history: History, initial: String) {
-    (self.history, self.initial) = (history, initial)
+    self.history = history
+    self.initial = initial
     guard calls.count <= Self.mostCalls else { return }
     let reads = calls.filter { history.calls[$0].function == "get" }
     let writes = calls.filter { history.calls[$0].function != "get" }

@@ -26,11 +26,16 @@ struct Steps {
   private static var mostEntries: Int { 1 << 22 }
 
   init(_ model: any NumberedModel) {
-    (automaton, actionCount) = (model, model.actionCount)
+    automaton = model
+    actionCount = model.actionCount
     rows = Array(repeating: Self.unmade, count: actionCount)
   }
   /// A product automaton caches the transitions of its parts, so this cache stays empty.
-  init(_ product: ProductAutomaton) { (automaton, actionCount, rows) = (product, 0, []) }
+  init(_ product: ProductAutomaton) {
+    automaton = product
+    actionCount = 0
+    rows = []
+  }
 
   @inline(__always)
   mutating func next(_ state: Int32, _ action: Int32) -> Int32 {
@@ -80,7 +85,8 @@ private struct StepTable {
       let key = Self.key(state, action)
       let place = place(of: key)
       if keys[place] == Self.free { count += 1 }
-      (keys[place], values[place]) = (key, newValue)
+      keys[place] = key
+      values[place] = newValue
     }
   }
   private static func key(_ state: Int32, _ action: Int32) -> UInt64 {
@@ -98,7 +104,8 @@ private struct StepTable {
     values = Array(repeating: 0, count: size)
     for (key, value) in old where key != Self.free {
       let place = place(of: key)
-      (keys[place], values[place]) = (key, value)
+      keys[place] = key
+      values[place] = value
     }
   }
 }
@@ -114,7 +121,8 @@ struct ProductAutomaton: Automaton {
   private var places: [Int32]
 
   init(_ parts: [Steps], actions: [(part: Int32, action: Int32)]) {
-    (self.parts, self.actions) = (parts, actions)
+    self.parts = parts
+    self.actions = actions
     rows = Array(repeating: 0, count: parts.count)
     hashes = [parts.indices.reduce(0) { $0 ^ Self.hash($1, 0) }]
     places = Array(repeating: -1, count: 1_024)

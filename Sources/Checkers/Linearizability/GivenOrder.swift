@@ -135,7 +135,8 @@ package struct OrderJudge {
   }
   private func flawed(_ steps: Steps, _ flaw: Flaw, _ step: Int) -> Steps {
     var steps = steps
-    (steps.flaw, steps.flawedStep) = (steps.flaw ?? flaw, steps.flawedStep ?? step)
+    steps.flaw = steps.flaw ?? flaw
+    steps.flawedStep = steps.flawedStep ?? step
     return steps
   }
 

@@ -66,7 +66,8 @@ extension ModelName {
 
 /// The options of a check.
 struct CheckOptions {
-  let partitioned: Bool, explaining: Bool
+  let partitioned: Bool
+  let explaining: Bool
   var bounds: Bounds
   /// Whether to look for a proof that needs no search. One look is enough.
   var provesFirst = true
@@ -108,8 +109,10 @@ struct CheckOptions {
     var options = self
     while !open.isEmpty {
       let left = max(0, bounds.steps - whole.steps)
-      (options.bounds.steps, options.mostShown) = (min(round, left), left)
-      let (numbers, limited) = (open, options)
+      options.bounds.steps = min(round, left)
+      options.mostShown = left
+      let numbers = open
+      let limited = options
       let reports = runParts(open.count) { parts[numbers[$0]].report(on: history, limited) }
       open = []
       for (number, report) in zip(numbers, reports) {

@@ -22,7 +22,10 @@ private struct Numbered<M: Model>: NumberedModel {
   private var states: Interner<Value>
   private(set) var bytes = 0
 
-  init(_ model: M) { (self.model, states) = (model, Interner([model.initial])) }
+  init(_ model: M) {
+    self.model = model
+    states = Interner([model.initial])
+  }
 
   var actionCount: Int { actions.elements.count }
   mutating func actions(of call: Call) throws(ModelError) -> [Int32] {

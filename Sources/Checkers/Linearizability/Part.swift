@@ -12,7 +12,11 @@ struct Part: Sendable {
   var unclear: [Int] = []
   private let object: any Model
 
-  init(key: Value?, model: any Model) { (self.key, object, self.model) = (key, model, model.numbered) }
+  init(key: Value?, model: any Model) {
+    self.key = key
+    object = model
+    self.model = model.numbered
+  }
 
   mutating func append(_ call: Call, index: Int) throws(ModelError) {
     for action in try model.actions(of: call) {
@@ -55,7 +59,8 @@ struct Part: Sendable {
 
   private func search(_ history: History, _ options: CheckOptions, proven: RegisterViolation? = nil) -> Report
   {
-    var search = Search(items), steps = Steps(model)
+    var search = Search(items)
+    var steps = Steps(model)
     switch search.run(on: &steps, within: options.bounds) {
     case .order: return Report(.ok, steps: search.steps)
     case .unknown(let obstacle): return Report(.unknown, obstacle: obstacle, steps: search.steps)
@@ -132,7 +137,9 @@ struct Whole {
       let part = parts.first { $0.key == key } ?? parts[0]
       var report = part.report(on: history, options)
       if report.verdict == .unknown, !part.unclear.isEmpty { return report }
-      (report.verdict, report.obstacle, report.steps) = (.notOk, nil, search.steps)
+      report.verdict = .notOk
+      report.obstacle = nil
+      report.steps = search.steps
       return report
     }
   }

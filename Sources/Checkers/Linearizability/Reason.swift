@@ -30,7 +30,10 @@ struct Reason {
 
   /// - Parameter count: the steps that the first search took.
   init(_ part: Part, _ steps: Steps, stuck: Int, after count: Int, within bounds: Bounds) {
-    (self.part, self.steps, self.stuck, self.bounds) = (part, steps, stuck, bounds)
+    self.part = part
+    self.steps = steps
+    self.stuck = stuck
+    self.bounds = bounds
     self.bounds.steps = 4 * count + 10_000
     budget = 20 * self.bounds.steps
     let end = part.items[stuck].returned ?? .max
@@ -72,7 +75,10 @@ struct Reason {
       var item = part.items[call]
       // An operation that ended after the stuck one may as well never end.
       if item.returned ?? .max > end { item.returned = nil }
-      if role == .free { (item.invoked, item.returned) = (-1, nil) }
+      if role == .free {
+        item.invoked = -1
+        item.returned = nil
+      }
       if stuckBeginsFirst, call == stuck { item.invoked = -1 }
       items.append(item)
     }

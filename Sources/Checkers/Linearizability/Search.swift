@@ -26,9 +26,11 @@ struct Search {
 
   private let items: [Item]
   /// The linked list. Its entries 1 ... 2n are in the order of time, and entry 0 is its head.
-  private var next: [Int32], previous: [Int32]
+  private var next: [Int32]
+  private var previous: [Int32]
   /// For each entry: its operation, and the entry of the response. `end` is 0 for a response.
-  private let call: [Int32], end: [Int32]
+  private let call: [Int32]
+  private let end: [Int32]
   /// For an operation that never completed: the previous such operation with the same action, or -1.
   private let twins: [Int32]
   private var seen: Configurations
@@ -102,7 +104,8 @@ struct Search {
         // All completed operations are in the order. The others need not take effect.
         if items[number].returned == nil { break }
         if place > furthest || (place == furthest && chosen.count > order.count) {
-          (furthest, stuck) = (place, number)
+          furthest = place
+          stuck = number
           order = chosen.map { call[Int($0.place)] }
         }
         guard let last = chosen.popLast() else { return .noOrder }
@@ -174,7 +177,9 @@ struct Item {
 
 /// An invocation or a response.
 private struct End {
-  let place: Int, isReturn: Bool, call: Int32
+  let place: Int
+  let isReturn: Bool
+  let call: Int32
   static func < (a: End, b: End) -> Bool {
     (a.place, a.isReturn ? 1 : 0, a.call) < (b.place, b.isReturn ? 1 : 0, b.call)
   }

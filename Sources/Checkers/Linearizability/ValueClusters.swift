@@ -12,21 +12,32 @@ struct ValueClusters: Sendable {
   enum Proof { case linearizable, violation(RegisterViolation) }
 
   private struct Access {
-    let call: Int, process: Int
-    let invoked: Int, returned: Int?
+    let call: Int
+    let process: Int
+    let invoked: Int
+    let returned: Int?
     /// nil when the operation reads, or writes, nothing.
-    var read: Value?, written: Value?
+    var read: Value?
+    var written: Value?
   }
   private struct Cluster {
     var writer: Int?
     /// The access that ended first, and the one that began last; nil where it is the start of the history.
-    var first: Int?, last: Int?
-    var firstEnd = Int.max, lastBegin = Int.min
+    var first: Int?
+    var last: Int?
+    var firstEnd = Int.max
+    var lastBegin = Int.min
     var isRead = false
 
     mutating func include(_ access: Access, _ index: Int) {
-      if let end = access.returned, end < firstEnd { (first, firstEnd) = (index, end) }
-      if access.invoked > lastBegin { (last, lastBegin) = (index, access.invoked) }
+      if let end = access.returned, end < firstEnd {
+        first = index
+        firstEnd = end
+      }
+      if access.invoked > lastBegin {
+        last = index
+        lastBegin = access.invoked
+      }
     }
   }
 
@@ -44,7 +55,8 @@ struct ValueClusters: Sendable {
 
   /// Takes a text with `put` and `append` as a register, as far as the chains tell what each write did.
   init(_ calls: [Int], of history: History, _ chains: AppendChains, initial: Value) {
-    (self.initial, hasOnlyWritesAndReads) = (initial, false)
+    self.initial = initial
+    hasOnlyWritesAndReads = false
     for index in calls {
       let call = history.calls[index]
       var access = Access(call: index, process: call.process, invoked: call.invoked, returned: call.returned)
@@ -100,7 +112,10 @@ struct ValueClusters: Sendable {
       clusters[number].include(access, index)
     }
     // The initial value was there before everything.
-    if writes[0] == 0 { (clusters[0].first, clusters[0].firstEnd) = (nil, .min) }
+    if writes[0] == 0 {
+      clusters[0].first = nil
+      clusters[0].firstEnd = .min
+    }
     let sure = clusters.indices.filter { number in
       if number == 0 { return writes[0] == 0 }
       return writes[number] == 1 && (clusters[number].isRead || clusters[number].firstEnd < .max)
@@ -149,13 +164,17 @@ struct ValueClusters: Sendable {
     let (old, new) = isOneOld ? (one, other) : (other, one)
     // Both have an access that began last, because another ended before it.
     let late = accesses[old.last ?? 0]
-    var (before, newer) = (accesses[new.first ?? 0], accesses[new.last ?? 0])
+    var before = accesses[new.first ?? 0]
+    var newer = accesses[new.last ?? 0]
     // A client that does not see its own write is the plainest case.
     let own = accesses.first { write in
       guard write.process == late.process, let end = write.returned, end < late.invoked else { return false }
       return write.written != nil && write.written != late.read && write.invoked > old.firstEnd
     }
-    if let own { (before, newer) = (own, own) }
+    if let own {
+      before = own
+      newer = own
+    }
     return .stale(
       read: late.call, before: before.call, newer: newer.call, than: old.first.map { accesses[$0].call },
       isSameProcess: before.process == late.process)
@@ -239,7 +258,8 @@ extension History {
   /// Where a value that was read does not come from: `nobody wrote`, or only an operation that failed.
   /// Returns that operation too.
   package func originOfUnwritten(_ read: Int) -> (words: String, failed: [Int]) {
-    let (key, value) = (calls[read].key, calls[read].found)
+    let key = calls[read].key
+    let value = calls[read].found
     let writes = calls.indices.filter { calls[$0].key == key && calls[$0].written != nil }
     if let failed = writes.first(where: { calls[$0].outcome == .fail && calls[$0].written == value }) {
       return ("only \(words(of: failed)) would have written", [failed])

@@ -39,7 +39,9 @@ struct Queue: Model {
     init(_ value: Value) {
       switch value {
       case .list(let elements): self.elements = elements
-      case .table(let rows): (elements, drains) = (rows.first ?? [], Array(rows.dropFirst()))
+      case .table(let rows):
+        elements = rows.first ?? []
+        drains = Array(rows.dropFirst())
       default: break
       }
     }
@@ -148,7 +150,8 @@ struct SetModel: Model {
     case (.int, _): return true
     case (_, .int): return false
     default:
-      let (left, right) = (a.description, b.description)
+      let left = a.description
+      let right = b.description
       return left == right ? a.typedText < b.typedText : left < right
     }
   }

@@ -14,7 +14,8 @@ struct Register: Model, Equatable {
   let name: ModelName
   let initial: Value
   init(_ name: ModelName, initial: Value = .none) {
-    (self.name, self.initial) = (name, name == .log ? .list([]) : initial)
+    self.name = name
+    self.initial = name == .log ? .list([]) : initial
   }
 
   func action(of call: Call) throws(ModelError) -> Action? {

@@ -6,7 +6,8 @@ import Wording
 /// One quantity over time: a value for each column, and what its numbers mean.
 struct Chart {
   enum Unit { case perSecond, latency, share, count }
-  var title: String, unit: Unit
+  var title: String
+  var unit: Unit
   /// The title where there is room for six columns only.
   var short: String
   /// Nil where there is nothing to tell.

@@ -5,12 +5,15 @@ import Wording
 
 /// How the run went over time: a chart for each quantity, and a row for the load of each node.
 package struct ChartsPane: Pane {
-  var series: RunSeries, roster: Roster
+  var series: RunSeries
+  var roster: Roster
   /// The system's own quantities, which come first.
   var own: [OwnSeries] = []
-  var hasClients: Bool, hasAsked: Bool
+  var hasClients: Bool
+  var hasAsked: Bool
   /// How many messages are under way and how many operations wait, now.
-  package var flying = 0, waiting = 0
+  package var flying = 0
+  package var waiting = 0
   var now: Instant
   var marks: [TimelinePane.Mark]
   /// The instant whose values are shown; nil for the last whole column.
@@ -24,9 +27,17 @@ package struct ChartsPane: Pane {
     series: RunSeries, roster: Roster, own: [OwnSeries] = [], hasClients: Bool, hasAsked: Bool, now: Instant,
     marks: [TimelinePane.Mark], cursor: Instant? = nil, theme: Theme, isFocused: Bool, isFogged: Bool = false
   ) {
-    (self.series, self.roster, self.own) = (series, roster, own)
-    (self.hasClients, self.hasAsked, self.now, self.marks) = (hasClients, hasAsked, now, marks)
-    (self.cursor, self.theme, self.isFocused, self.isFogged) = (cursor, theme, isFocused, isFogged)
+    self.series = series
+    self.roster = roster
+    self.own = own
+    self.hasClients = hasClients
+    self.hasAsked = hasAsked
+    self.now = now
+    self.marks = marks
+    self.cursor = cursor
+    self.theme = theme
+    self.isFocused = isFocused
+    self.isFogged = isFogged
   }
 
   /// The rows in which a chart can be read.
@@ -82,7 +93,8 @@ package struct ChartsPane: Pane {
 
   /// Of what time the numbers are.
   private func note(_ columns: ChartColumns) -> String {
-    let column = Int64(shownColumn(columns)), width = columns.width
+    let column = Int64(shownColumn(columns))
+    let width = columns.width
     let ends = [column, column + 1].map { clock(Instant(microseconds: $0 * width)) }
     return (cursor == nil ? "counts are live, others for " : "values for ") + "\(ends[0]) to \(ends[1]) s"
   }
@@ -115,7 +127,8 @@ package struct ChartsPane: Pane {
       drawAxis(columns, on: &canvas, in: axis)
       return
     }
-    let (left, right) = (areas[0], areas[1])
+    let left = areas[0]
+    let right = areas[1]
     let half = first.isEmpty ? (charts.count + 1) / 2 : 0
     for (area, part) in [(left, first + charts.prefix(half)), (right, Array(charts.dropFirst(half)))] {
       var (upper, axis) = area.split(bottom: area.height >= 4 ? 1 : 0)
@@ -148,9 +161,11 @@ package struct ChartsPane: Pane {
   /// How high each is: equal where all can be read or none is a stack; else stacks take what rows of the
   /// others leave.
   private func heights(_ charts: [Chart], in height: Int) -> [Int] {
-    let stacks = charts.count { !$0.layers.isEmpty }, others = charts.count - stacks
+    let stacks = charts.count { !$0.layers.isEmpty }
+    let others = charts.count - stacks
     if stacks == 0 || others == 0 || height >= charts.count * Self.readable {
-      let each = height / charts.count, spare = height % charts.count
+      let each = height / charts.count
+      let spare = height % charts.count
       return charts.indices.map { max(1, each + ($0 < spare && each > 0 ? 1 : 0)) }
     }
     let row = max(1, (height - stacks * Self.readable) / others)
@@ -276,13 +291,15 @@ package struct ChartsPane: Pane {
     var first = chart
     // There is room for one number.
     first.line = nil
-    let value = words(first, columns), label = Self.labelWidth(of: rect.width)
+    let value = words(first, columns)
+    let label = Self.labelWidth(of: rect.width)
     guard rect.width >= label + Self.numberWidth + 8 else {
       let room = max(0, rect.width - value.columns - 1)
       canvas.write("\(name.fitted(to: room)) \(value)".fitted(to: rect.width), at: Point(rect.x, rect.y))
       return
     }
-    let plot = Self.plot(in: rect), most = label >= 12 ? chart.text(top) : ""
+    let plot = Self.plot(in: rect)
+    let most = label >= 12 ? chart.text(top) : ""
     drawAxis(besides: plot, to: most, on: &canvas)
     canvas.write(
       name.fitted(to: label - 2 - most.columns), at: Point(rect.x, rect.y), style: theme.style(.muted))
@@ -300,7 +317,8 @@ package struct ChartsPane: Pane {
     let title = "Load: events per node, full height is \(top)/s"
     canvas.write(title.fitted(to: rect.width), at: Point(rect.x, rect.y), style: theme.style(.muted))
     var (_, rest) = rect.split(top: 1)
-    let isCut = loads.count > rest.height, shown = isCut ? rest.height - 1 : loads.count
+    let isCut = loads.count > rest.height
+    let shown = isCut ? rest.height - 1 : loads.count
     if isCut {
       let words = "and \(loads.count - shown) more nodes" + (isFocused ? ": Z zooms" : "")
       canvas.write(words.fitted(to: rest.width), at: Point(rest.x, rest.maxY - 1), style: theme.style(.muted))
@@ -315,7 +333,8 @@ package struct ChartsPane: Pane {
   private func drawLoad(
     _ chart: Chart, of node: NodeID, top: Int, _ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect
   ) {
-    let label = Self.labelWidth(of: rect.width), value = words(chart, columns)
+    let label = Self.labelWidth(of: rect.width)
+    let value = words(chart, columns)
     guard rect.width >= label + Self.numberWidth + 8 else {
       return drawRow(chart, roster.name(node), top: top, columns, on: &canvas, in: rect)
     }
@@ -331,7 +350,9 @@ package struct ChartsPane: Pane {
 
   /// Round times, what was done to the run, the playhead and the cursor.
   private func drawAxis(_ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
-    let plot = Self.plot(in: rect), x = plot.x, room = plot.width
+    let plot = Self.plot(in: rect)
+    let x = plot.x
+    let room = plot.width
     guard !plot.isEmpty else { return }
     var signs: [Int: TimelinePane.Sign] = [:]
     for mark in marks where mark.time <= now && !mark.sign.isOperation {
@@ -343,7 +364,8 @@ package struct ChartsPane: Pane {
     let steps: [Int64] = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map { $0 * 1_000_000 }
     let step = steps.first { $0 / columns.width >= 10 } ?? 3_600_000_000
     for time in stride(from: Int64(0), to: Int64(room) * columns.width, by: Int64.Stride(step)) {
-      let label = "\(time / 1_000_000)s", column = Int(time / columns.width)
+      let label = "\(time / 1_000_000)s"
+      let column = Int(time / columns.width)
       guard column + label.columns <= room,
         !(column - 1...column + label.columns).contains(where: taken.contains)
       else { continue }

@@ -2,7 +2,8 @@ import Engine
 
 /// A quantity over time that the system itself keeps: a value for each second that is over.
 package struct OwnSeries {
-  package var schema: SeriesSchema, values: [Int]
+  package var schema: SeriesSchema
+  package var values: [Int]
 
   /// All of a world's, as they are now: going back in time shows the past as it was.
   package static func all(of world: any World) -> [OwnSeries] {
@@ -52,8 +53,8 @@ extension ChartColumns {
   /// largest.
   private func values(of series: OwnSeries) -> [Int?] {
     buckets.indices.map { column in
-      let first = Int(Int64(column) * width / 1_000_000),
-        last = Int((Int64(column + 1) * width - 1) / 1_000_000)
+      let first = Int(Int64(column) * width / 1_000_000)
+      let last = Int((Int64(column + 1) * width - 1) / 1_000_000)
       let seconds = series.values[min(first, series.values.count)..<min(last + 1, series.values.count)]
       guard !seconds.isEmpty else { return nil }
       let unit = series.schema.unit
@@ -91,7 +92,8 @@ extension Chart {
   /// Which layer each row of a column shows, from the bottom. What is more than nothing has a row, where
   /// there are rows for all.
   func rows(at column: Int, of height: Int) -> [Int] {
-    var sum = 0, rows: [Int] = []
+    var sum = 0
+    var rows: [Int] = []
     for (index, layer) in layers.enumerated() {
       guard let value = layer.values[column], value > 0 else { continue }
       sum += value

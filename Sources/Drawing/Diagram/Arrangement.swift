@@ -73,7 +73,10 @@ package struct Members: Hashable {
     shape: Shape, nodes: Int, near: [Int] = [], groups: [(name: String, members: [Int])] = [],
     longest: Int = 2
   ) {
-    (self.shape, self.nodes, self.near, self.groups) = (shape, nodes, near, groups)
+    self.shape = shape
+    self.nodes = nodes
+    self.near = near
+    self.groups = groups
     self.longest = longest
   }
   init(shape: Shape, _ roster: Roster) {
@@ -183,12 +186,17 @@ package struct Arrangement {
     self = members.nodes < Self.crowd ? Self(grid: members, in: rect) : Self(crowd: members, in: rect)
   }
 
-  private init(_ tiered: RegionTiers) { (size, cards, regions) = (tiered.size, tiered.cards, tiered.regions) }
+  private init(_ tiered: RegionTiers) {
+    size = tiered.size
+    cards = tiered.cards
+    regions = tiered.regions
+  }
   private init(crowd members: Members, in rect: Rect) {
     size = .cell
     let isRing = members.shape == .ring || members.shape == .regions
     // The largest tier is the crowd. The nodes of the others stand above it, and the clients before them.
-    let nodes = Array(0..<members.nodes), clients = members.near.indices.map { members.nodes + $0 }
+    let nodes = Array(0..<members.nodes)
+    let clients = members.near.indices.map { members.nodes + $0 }
     let crowd = members.tiers.max { $0.count < $1.count } ?? nodes + clients
     let above = (members.tiers.isEmpty ? [] : clients + nodes).filter { !crowd.contains($0) }
     let places = CrowdPlaces(
@@ -234,7 +242,8 @@ package struct Arrangement {
 
   /// One way to try: how large the cards are, and what stays free beside and between them.
   private struct Plan {
-    let size: CardSize, node: Size
+    let size: CardSize
+    let node: Size
     var margins = (left: 0, right: 0)
     var lane = 0
     var gap: Size { size.gap }
@@ -249,7 +258,8 @@ package struct Arrangement {
       }
     }
     // First with room for clients outside of their nodes; then wherever there is a place for them.
-    let framed = CardSize.allCases.filter { $0 < .compact }, none = (left: 0, right: 0)
+    let framed = CardSize.allCases.filter { $0 < .compact }
+    let none = (left: 0, right: 0)
     var all = framed.flatMap { plans($0, margins(members, $0), lane(rect)) }
     all += CardSize.allCases.filter { $0 < .narrow }.flatMap { plans($0, none, lane(rect)) }
     // A short lane with cards says more than a long one between chips.
@@ -258,7 +268,8 @@ package struct Arrangement {
   }
   /// Widths to try: wide, with room for a long name beside the role, and usual.
   private static func widths(of size: CardSize, for members: Members) -> [Int] {
-    let usual = size.node.width, named = min(40, members.longest + (size == .chip ? 11 : 14))
+    let usual = size.node.width
+    let named = min(40, members.longest + (size == .chip ? 11 : 14))
     var widths = [max(size.wide, named), (size.wide + usual) / 2, named, usual].filter { $0 >= usual }
     widths = widths.ordered(by: >)
     return widths.indices.filter { $0 == 0 || widths[$0] != widths[$0 - 1] }.map { widths[$0] }
@@ -283,7 +294,8 @@ package struct Arrangement {
   /// Tries one plan: nil when cards would be too close or outside, or clients not clear of others' links.
   private init?(_ members: Members, _ plan: Plan, in rect: Rect, isClear: Bool) {
     size = plan.size
-    let (node, margins) = (plan.node, plan.margins)
+    let node = plan.node
+    let margins = plan.margins
     let width = rect.width - margins.left - margins.right
     let inner = Rect(x: rect.x + margins.left, y: rect.y, width: width, height: rect.height)
     guard inner.width >= node.width, inner.height >= node.height else { return nil }
@@ -308,9 +320,11 @@ package struct Arrangement {
   /// Chips in columns over all of the room, where no shape fits; what does not fit is left out.
   private init(grid members: Members, in rect: Rect) {
     size = .chip
-    let cell = size.node, count = members.nodes + members.near.count
+    let cell = size.node
+    let count = members.nodes + members.near.count
     let most = max(1, (rect.width + 2) / (cell.width + 2))
-    let rows = max(1, (count + most - 1) / most), perRow = max(1, (count + rows - 1) / rows)
+    let rows = max(1, (count + most - 1) / most)
+    let perRow = max(1, (count + rows - 1) / rows)
     func spread(_ index: Int, _ count: Int, _ size: Int, _ room: Int) -> Int {
       count < 2 ? max(0, room - size) / 2 : max(index * size, (room - size) * index / (count - 1))
     }
@@ -348,7 +362,8 @@ package struct Arrangement {
     let offset = node.x + node.width / 2 - middle
     let isLeft = abs(offset) <= 2 ? index % 2 == 0 : offset < 0
     let isUpper = node.y + node.height / 2 <= rect.y + rect.height / 2
-    let centred = node.x + (node.width - box.width) / 2, level = node.y + (node.height - box.height) / 2
+    let centred = node.x + (node.width - box.width) / 2
+    let level = node.y + (node.height - box.height) / 2
     var places: [Point] = []
     func horizontal(_ left: Bool, _ gap: Int, _ y: Int) -> Point {
       Point(left ? node.x - gap - box.width : node.maxX + gap, y)

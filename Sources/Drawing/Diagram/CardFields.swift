@@ -23,13 +23,15 @@ struct CardFields {
       return
     }
     let count = fields.indices.last { packed($0).count <= rows } ?? 0
-    (lines, hidden) = (packed(count), fields.count - count)
+    lines = packed(count)
+    hidden = fields.count - count
   }
 
   /// `book or hat…`, where enough of the last value has room in the row. Otherwise `tea… cake…`, the first
   /// word of each value, where these are words.
   private static func shared(_ fields: ArraySlice<Field>, width: Int) -> String? {
-    let values = fields.map { brief($0.value) }, before = values.dropLast().joined(separator: " ")
+    let values = fields.map { brief($0.value) }
+    let before = values.dropLast().joined(separator: " ")
     if values.count > 1, values.allSatisfy({ $0.first?.isLetter == true }), before.columns + 7 <= width {
       return (before + " " + values[values.count - 1]).fitted(to: width)
     }
@@ -46,12 +48,16 @@ struct CardFields {
   static func packed(_ shown: [Field], width: Int, spare: Int = 0, muted: Style) -> [[Span]] {
     guard width > 0 else { return [] }
     var lines: [[Span]] = []
-    var room = 0, spare = spare
+    var room = 0
+    var spare = spare
     for field in shown {
       var (label, value) = words(field, width: width)
       if !isWhole(label, field), spare > 0, field.name.columns <= width {
         lines.append([Span(field.name, muted)])
-        (spare, room, label, value) = (spare - 1, 0, "", Self.value(of: field, width: width))
+        spare = spare - 1
+        room = 0
+        label = ""
+        value = Self.value(of: field, width: width)
       }
       let spans = [Span(label, muted), Span(value.fitted(to: max(1, width - label.columns)))]
       let length = label.columns + min(value.columns, max(1, width - label.columns))
@@ -69,7 +75,8 @@ struct CardFields {
 
   /// A name and its value: a number without its name says less than one beside a piece of it.
   private static func words(_ field: Field, width: Int) -> (label: String, value: String) {
-    let name = field.name, whole = brief(field.value)
+    let name = field.name
+    let whole = brief(field.value)
     if name.columns + 1 + whole.columns <= width { return (name + " ", whole) }
     let value = Self.value(of: field, width: width)
     let room = width - value.columns - 2
@@ -78,7 +85,8 @@ struct CardFields {
   }
   /// The value, or what a key holds where its name would not fit beside that.
   private static func value(of field: Field, width: Int) -> String {
-    let value = brief(field.value), parts = value.split(separator: "=")
+    let value = brief(field.value)
+    let parts = value.split(separator: "=")
     return value.columns > width && parts.count == 2 ? String(parts[1]) : value
   }
 }

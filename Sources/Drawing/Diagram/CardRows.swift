@@ -12,7 +12,8 @@ struct CardRows {
   init(_ scene: Scene, _ wanted: [String]) {
     self.wanted = wanted
     // A few names, which are found faster in a list than by their hashes.
-    var filled: [String] = [], said = [scene.epoch, scene.strip].compactMap(\.self)
+    var filled: [String] = []
+    var said = [scene.epoch, scene.strip].compactMap(\.self)
     func note(_ name: String, in names: inout [String]) {
       if !names.contains(name) { names.append(name) }
     }
@@ -39,6 +40,10 @@ extension Field {
 
 /// What a node heard last from another, as it can know it.
 package struct Heard: Equatable, Sendable {
-  package var text: String, time: Instant
-  package init(_ text: String, at time: Instant) { (self.text, self.time) = (text, time) }
+  package var text: String
+  package var time: Instant
+  package init(_ text: String, at time: Instant) {
+    self.text = text
+    self.time = time
+  }
 }

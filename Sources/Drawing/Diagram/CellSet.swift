@@ -21,7 +21,8 @@ struct CellSet {
   }
   /// Whether none of a stretch of a row is in, but perhaps one cell.
   func isFree(_ columns: Range<Int>, inRow y: Int, but exception: Point) -> Bool {
-    let first = max(columns.lowerBound, rect.x), end = min(columns.upperBound, rect.maxX)
+    let first = max(columns.lowerBound, rect.x)
+    let end = min(columns.upperBound, rect.maxX)
     guard y >= rect.y, y < rect.maxY, first < end else { return true }
     let start = (y - rect.y) * rect.width - rect.x
     for x in first..<end where bits[start + x] && (x != exception.x || y != exception.y) { return false }

@@ -10,12 +10,16 @@ struct CrowdCell {
   /// What a sign means, as the frame explains it.
   struct State: Equatable { var sign: Unicode.Scalar, word: String }
   let state: State
-  private let name: String, style: Style, letter: String
+  private let name: String
+  private let style: Style
+  private let letter: String
 
   /// - Parameter side: the letter of its side of a partition; empty if a wall shows the sides.
   init(_ node: NodeView, _ scene: Scene, _ theme: Theme, isHidden: Bool, side: String) {
-    (name, letter) = (node.name, side)
-    let tone = node.inspection?.tone ?? .plain, usual = theme.glyph(.heartbeat)
+    name = node.name
+    letter = side
+    let tone = node.inspection?.tone ?? .plain
+    let usual = theme.glyph(.heartbeat)
     if isHidden {
       let field = scene.named[node.id] ?? ""
       state = field.isEmpty ? State(sign: usual, word: "") : State(sign: Self.initial(field), word: field)
@@ -23,8 +27,12 @@ struct CrowdCell {
       return
     }
     switch node.condition {
-    case .down: (state, style) = (State(sign: theme.glyph(.lost), word: "down"), theme.style(.bad))
-    case .frozen: (state, style) = (State(sign: "=", word: "frozen"), theme.style(.waiting))
+    case .down:
+      state = State(sign: theme.glyph(.lost), word: "down")
+      style = theme.style(.bad)
+    case .frozen:
+      state = State(sign: "=", word: "frozen")
+      style = theme.style(.waiting)
     case .up:
       let badge = node.inspection?.badge ?? ""
       state = badge.isEmpty ? State(sign: usual, word: "") : State(sign: Self.initial(badge), word: badge)
@@ -56,7 +64,8 @@ struct CrowdCell {
 extension DiagramPane {
   /// Draws many nodes as cells, and the selected one as a card beside them.
   func drawCrowd(_ linkLayer: LinkLayer, on canvas: inout Canvas) {
-    let arrangement = linkLayer.lines.arrangement, chosen = crowdChoice
+    let arrangement = linkLayer.lines.arrangement
+    let chosen = crowdChoice
     for node in scene.nodes {
       guard let place = arrangement.cards[node.id.index] else { continue }
       let isSelected = selection == .node(node.id)

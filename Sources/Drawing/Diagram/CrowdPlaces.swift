@@ -38,7 +38,8 @@ struct CrowdPlaces {
       cells = all
     } else {
       // What does not fit is left out.
-      let width = max(1, name + 1), perRow = max(1, (rect.width + 1) / (width + 1))
+      let width = max(1, name + 1)
+      let perRow = max(1, (rect.width + 1) / (width + 1))
       cells = (0..<min(count + above, perRow * rect.height)).map { index in
         Rect(
           x: rect.x + index % perRow * (width + 1), y: rect.y + index / perRow,
@@ -51,11 +52,13 @@ struct CrowdPlaces {
   private static func ring(_ count: Int, _ width: Int, _ room: Rect) -> [Rect]? {
     guard room.height >= 5, count >= 8 else { return nil }
     // A row is as high as two columns are wide, so that the cells are equally far from each other.
-    let upright = Double(2 * room.height), level = Double(room.width)
+    let upright = Double(2 * room.height)
+    let level = Double(room.width)
     var side = min(room.height - 2, Int((Double(count) * upright / (2 * (upright + level))).rounded()))
     func top() -> Int { (count - 2 * side + 1) / 2 }
     while top() * (width + 1) - 1 > room.width, side < room.height - 2 { side += 1 }
-    let top = top(), bottom = count - 2 * side - top
+    let top = top()
+    let bottom = count - 2 * side - top
     guard top * (width + 1) - 1 <= room.width, bottom >= 2 else { return nil }
     func column(_ index: Int, of count: Int) -> Int { room.x + (room.width - width) * index / (count - 1) }
     func row(_ index: Int) -> Int { room.y + (room.height - 1) * (index + 1) / (side + 1) }
@@ -83,7 +86,8 @@ struct CrowdPlaces {
     let rows = max((count + most - 1) / most, min((room.height + 1) / 2, square))
     let perRow = (count + rows - 1) / rows
     return (0..<count).map { index in
-      let (row, column) = (index / perRow, index % perRow)
+      let row = index / perRow
+      let column = index % perRow
       return Rect(
         x: room.x + (perRow < 2 ? 0 : (room.width - width) * column / (perRow - 1)),
         y: room.y + (rows < 2 ? room.height / 2 : (room.height - 1) * row / (rows - 1)), width: width,
@@ -98,7 +102,8 @@ extension Arrangement {
     guard let here = cards[index]?.centre else { return nil }
     let others = cards.filter { isUp ? $0.value.centre.y < here.y : $0.value.centre.y > here.y }
     return others.min { one, other in
-      let (a, b) = (one.value.centre.distance(to: here), other.value.centre.distance(to: here))
+      let a = one.value.centre.distance(to: here)
+      let b = other.value.centre.distance(to: here)
       return (a, one.key) < (b, other.key)
     }?.key
   }

@@ -4,7 +4,10 @@ import TUI
 /// What drawing a cluster has worked out and needs again for the next frame: the picture is the same without.
 package final class DiagramCache {
   private struct Place: Equatable {
-    var members: Members, room: Rect, sides: [[NodeID]], isWalled: Bool
+    var members: Members
+    var room: Rect
+    var sides: [[NodeID]]
+    var isWalled: Bool
   }
   private var place: Place?
   private var lines: Lines?
@@ -22,7 +25,8 @@ package final class DiagramCache {
   /// The last picture without what moves.
   struct Ground {
     var pane: DiagramPane
-    let lines: Lines, rect: Rect
+    let lines: Lines
+    let rect: Rect
     let cells: Canvas
     let colours: [Style]
   }
@@ -107,7 +111,9 @@ package final class DiagramCache {
     if let lines, place == self.place { return lines }
     let arrangement = Arrangement(place.members, in: Self.room(inside: inside))
     let new = Lines(arrangement, wall: pane.wall(arrangement, in: inside), sides: pane.sizes, room: inside)
-    (self.place, lines, drawnLinks) = (place, new, nil)
+    self.place = place
+    lines = new
+    drawnLinks = nil
     return new
   }
 }

@@ -21,9 +21,15 @@ package struct DiagramPane: Pane {
     painting: [NodeID: Int]? = nil, fog: NodeID? = nil, isFocused: Bool = false, title: String = "Cluster",
     cache: DiagramCache = DiagramCache()
   ) {
-    (self.scene, self.theme, self.fields) = (scene, theme, fields)
-    (self.selection, self.painting, self.fog) = (selection, painting, fog)
-    (self.isFocused, self.title, self.cache) = (isFocused, title, cache)
+    self.scene = scene
+    self.theme = theme
+    self.fields = fields
+    self.selection = selection
+    self.painting = painting
+    self.fog = fog
+    self.isFocused = isFocused
+    self.title = title
+    self.cache = cache
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -70,13 +76,17 @@ package struct DiagramPane: Pane {
   private func frame(width: Int, _ lines: Lines) -> Frame {
     let moving = scene.flights.count { $0.due != nil }
     let ready = scene.flights.count(where: \.isReady)
-    let held = scene.flights.count(where: \.isHeld), clogged = scene.flights.count(where: \.isClogged)
+    let held = scene.flights.count(where: \.isHeld)
+    let clogged = scene.flights.count(where: \.isClogged)
     var right = scene.flights.isEmpty ? "nothing in flight" : "\(moving) in flight"
     if held > 0 { right += " · \(held) held" }
     if clogged > 0 { right += " · \(clogged) clogged" }
     if ready > 0 { right += " · \(ready) to deliver" }
     var title = title
-    if let fog, let node = scene.node(fog) { (title, right) = ("\(title) · what \(node.name) can know", "") }
+    if let fog, let node = scene.node(fog) {
+      title = "\(title) · what \(node.name) can know"
+      right = ""
+    }
     let isCrowd = lines.arrangement.isCrowd
     var note = sidesNote(width: width - 6, isWalled: lines.wall != nil, isCrowd: isCrowd)
     if isCrowd {
@@ -97,7 +107,8 @@ package struct DiagramPane: Pane {
     }
     guard painting == nil else { return note(NodeCard.Side.numeral) }
     // The numerals are on the cards where there is no wall.
-    let sizes = sizes, names = sizes.indices.map { isWalled ? "" : NodeCard.Side.numeral($0) + " " }
+    let sizes = sizes
+    let names = sizes.indices.map { isWalled ? "" : NodeCard.Side.numeral($0) + " " }
     let notes = [
       note { "\(names[$0])\(sizes[$0].text):" }, note { "\(names[$0])\(sizes[$0].short):" },
       note { names[$0] + sizes[$0].shortest },

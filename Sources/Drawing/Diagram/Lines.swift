@@ -21,7 +21,9 @@ package final class Lines {
 
   /// - Parameter sides: how large the sides of the wall are, in its order.
   init(_ arrangement: Arrangement, wall: Wall?, sides: [SideWords] = [], room: Rect) {
-    (self.arrangement, self.wall, self.room) = (arrangement, wall, room)
+    self.arrangement = arrangement
+    self.wall = wall
+    self.room = room
     var cells = CellSet(room)
     for card in arrangement.cards.values { cells.insert(card) }
     if let card = arrangement.selected { cells.insert(card) }
@@ -60,7 +62,8 @@ package final class Lines {
     var words: [(place: Point, text: String)] = []
     for (part, side) in wall.parts.enumerated() where sides.indices.contains(side) {
       // A message that comes by covers words: in a small room rather fewer of them than on its way.
-      let (text, short) = (sides[side].text, sides[side].short)
+      let text = sides[side].text
+      let short = sides[side].short
       let tries = [(text, false)] + (room.width < 60 ? [(short, false), (text, true)] : [(text, true)])
       for (text, mayCross) in tries {
         let place = SideWords.place(

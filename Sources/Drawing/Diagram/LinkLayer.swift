@@ -11,7 +11,8 @@ package struct LinkLayer {
   /// A link that is drawn, and how.
   struct Link: Equatable {
     enum State { case idle, active, chosen }
-    let pair: Direction, state: State
+    let pair: Direction
+    let state: State
   }
   func draw(on canvas: inout Canvas) {
     let links = links
@@ -25,7 +26,8 @@ package struct LinkLayer {
     }
   }
   private func cells(of links: [Link]) -> [PlacedCell] {
-    let room = lines.room, idle = pane.theme.style(.wire)
+    let room = lines.room
+    let idle = pane.theme.style(.wire)
     var canvas = Canvas(Size(room.maxX, room.maxY))
     for (state, style) in [
       (Link.State.idle, idle), (.active, pane.theme.style(.activeWire)), (.chosen, pane.theme.style(.accent)),
@@ -54,7 +56,8 @@ package struct LinkLayer {
     }
   }
   private func drawWall(on canvas: inout Canvas) {
-    let style = pane.theme.style(.bad), sign = pane.theme.glyph(.wall)
+    let style = pane.theme.style(.bad)
+    let sign = pane.theme.glyph(.wall)
     for cell in lines.wallCells { canvas[cell] = Cell(sign, style) }
     if let place = lines.cutInside { canvas.write(Lines.wallLabel, at: place, style: style.adding(.bold)) }
     for word in lines.words { canvas.write(word.text, at: word.place, style: style) }

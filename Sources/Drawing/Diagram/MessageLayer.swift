@@ -24,8 +24,11 @@ struct MessageLayer {
   }
   /// Messages that one sign stands for: the first among those under way, and what they have in common.
   private struct Group {
-    let direction: Direction, first: Int
-    let share: Double, isStopped: Bool, place: Point
+    let direction: Direction
+    let first: Int
+    let share: Double
+    let isStopped: Bool
+    let place: Point
     /// The group before it on the same lane; -1 where it is the first there.
     let earlier: Int
     var count = 1
@@ -43,7 +46,9 @@ struct MessageLayer {
 
   /// - Parameter colours: of each endpoint's messages.
   init(_ pane: DiagramPane, _ linkLayer: LinkLayer, colours: [Style]) {
-    (self.pane, self.linkLayer, room) = (pane, linkLayer, linkLayer.lines.room)
+    self.pane = pane
+    self.linkLayer = linkLayer
+    room = linkLayer.lines.room
     self.colours = colours
     taken = linkLayer.lines.cardCells
     if case .message(let name) = pane.selection { chosen = name } else { chosen = nil }
@@ -94,7 +99,8 @@ struct MessageLayer {
   }
   /// Right, left, above, below: the first where nothing stands, with two blanks before other words.
   private func freePlace(_ width: Int, beside place: Point) -> Point? {
-    let (x, y) = (place.x, place.y)
+    let x = place.x
+    let y = place.y
     if isFree(x + 1, y, width, beside: place) { return Point(x + 1, y) }
     if isFree(x - width, y, width, beside: place) { return Point(x - width, y) }
     // In the middle, then to the right, then to the left.
@@ -119,7 +125,8 @@ struct MessageLayer {
   // MARK: - Messages
 
   private func messageMarks() -> [Mark] {
-    let flights = scene.flights, endpoints = scene.roster.count
+    let flights = scene.flights
+    let endpoints = scene.roster.count
     var counts = Array(repeating: 0, count: endpoints * endpoints)
     for index in flights.indices {
       counts[flights[index].name.from.index * endpoints + flights[index].name.to.index] += 1
@@ -165,7 +172,8 @@ struct MessageLayer {
   /// Whether a message on the same lane is one with a group: so near that their signs would touch, and alike.
   private func isNear(_ group: Group, _ cell: Point, _ index: Int, _ flights: [MessageView]) -> Bool {
     guard abs(group.place.x - cell.x) <= 2, abs(group.place.y - cell.y) <= 1 else { return false }
-    let first = flights[group.first], message = flights[index]
+    let first = flights[group.first]
+    let message = flights[index]
     return isAlike(message, first) && (chosen == nil || message.name != chosen && first.name != chosen)
   }
   /// Whether two messages look the same but for what they carry.
@@ -184,7 +192,8 @@ struct MessageLayer {
   }
 
   private func mark(_ group: Group, _ message: MessageView, on path: Path, isCrowded: Bool) -> Mark {
-    let direction = group.direction, count = group.count
+    let direction = group.direction
+    let count = group.count
     var style = colours[direction.from.index]
     if group.isStopped || message.isCorrupt { style = theme.style(.bad) }
     if message.due == nil { style = theme.style(.waiting).adding(.bold) }
@@ -258,7 +267,8 @@ struct MessageLayer {
     }
     for pair in linkLayer.pairs {
       guard let path = lines.path(pair) else { continue }
-      let forth = link(pair), back = link(pair.reversed)
+      let forth = link(pair)
+      let back = link(pair.reversed)
       if words(forth) == words(back) {
         if let mark = mark(pair, path, forth, isBoth: true) { marks.append(mark) }
       } else {

@@ -29,7 +29,8 @@ struct NodeCard {
     // The lower edge says that a node is frozen or down.
     let badge = isBelow || (isLong && node.condition != .up) ? "" : badge
     let title = name.fitted(to: max(3, rect.width - 6 - (badge.isEmpty ? 0 : badge.columns + 3)))
-    let inner = rect.inset(by: 1), width = inner.width - 2
+    let inner = rect.inset(by: 1)
+    let width = inner.width - 2
     let (lines, hidden) = isHidden ? ([], 0) : lines(width: width, count: inner.height)
     var frame = frame(title, badge, hidden: hidden, width: rect.width)
     if isBelow { frame.note = self.badge }
@@ -105,8 +106,10 @@ struct NodeCard {
     if node.isClient { return ([[Span(lastOperation(width: width), operationStyle)]], 0) }
     if count == 1 { return single(width: width) }
     var lines: [[Span]] = []
-    let head = head(width: width), strip = strip(width: width)
-    let own = self.own, filled = own.filter { !$0.isEmpty }
+    let head = head(width: width)
+    let strip = strip(width: width)
+    let own = self.own
+    let filled = own.filter { !$0.isEmpty }
     // What the lesson names comes before what every card has.
     let named = isChosen ? packed(filled, width: width).count : 0
     let all = named + (head.isEmpty ? 0 : 1) + (strip == nil ? 0 : 1)
@@ -191,7 +194,8 @@ struct NodeCard {
       return ([strip(width: width)].compactMap { $0.map { [$0] } }, 0)
     }
     func fitting() -> [Span]? {
-      let strip = strip(width: rest).map { [$0] }, first = packed(own, width: rest).first
+      let strip = strip(width: rest).map { [$0] }
+      let first = packed(own, width: rest).first
       return isChosen ? first ?? strip : strip ?? first
     }
     var beside = fitting()
@@ -314,8 +318,8 @@ struct NodeCard {
       let marks = isStripOfShares ? strip(width: room) : nil
       let inside = marks.map { [$0] } ?? single(width: room).lines.first ?? []
       // `10…` could be 10, or 100.
-      let end = inside.last?.text.suffix(2) ?? "",
-        isCutNumber = end.last == "…" && end.first?.isNumber == true
+      let end = inside.last?.text.suffix(2) ?? ""
+      let isCutNumber = end.last == "…" && end.first?.isNumber == true
       if !inside.isEmpty, node.condition == .up, !isCutNumber { spans += [Span(" ")] + inside }
     }
     canvas.fill(rect)

@@ -3,12 +3,17 @@ import TUI
 
 /// A place between cells.
 struct Spot: Equatable {
-  var x: Double, y: Double
-  init(_ x: Double, _ y: Double) { (self.x, self.y) = (x, y) }
+  var x: Double
+  var y: Double
+  init(_ x: Double, _ y: Double) {
+    self.x = x
+    self.y = y
+  }
   var cell: Point { Point(Int(x.rounded(.down)), Int(y.rounded(.down))) }
   /// A cell is about twice as high as wide: distances as the eye sees them, in columns.
   func distance(to other: Spot) -> Double {
-    let (dx, dy) = (other.x - x, 2 * (other.y - y))
+    let dx = other.x - x
+    let dy = 2 * (other.y - y)
     return (dx * dx + dy * dy).squareRoot()
   }
   func towards(_ other: Spot, _ part: Double) -> Spot {
@@ -41,7 +46,8 @@ struct Path {
 
   /// Straight from centre to centre; where a third card stands in the way, bent once, or twice around it.
   init(from source: Rect, to target: Rect, around others: [Rect], in room: Rect) {
-    let (a, b) = (source.centre, target.centre)
+    let a = source.centre
+    let b = target.centre
     func isFree(_ spots: [Spot], of cards: [Rect], by margin: Int = 1) -> Bool {
       let blocks = cards.map { $0.grown(by: margin, 0) }
       return zip(spots, spots.dropFirst()).allSatisfy { Self.isFree($0, $1, blocks) }
@@ -62,7 +68,8 @@ struct Path {
   /// Straight between two cells of a crowd. If both are in one row or column, others stand between them. The
   /// way is then bent towards the middle of the room.
   init(from source: Rect, to target: Rect, inCrowdOf room: Rect) {
-    let (a, b) = (source.centre, target.centre), middle = room.centre
+    let (a, b) = (source.centre, target.centre)
+    let middle = room.centre
     spots = [a, b]
     if source.y == target.y, abs(a.x - b.x) > Double(2 * source.width) {
       spots.insert(Spot((a.x + b.x) / 2, a.y + (middle.y < a.y ? -2 : 2)), at: 1)

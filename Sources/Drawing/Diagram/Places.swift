@@ -32,9 +32,12 @@ struct Places {
       let turn = Double(index) / Double(count)
       return (x: Trigonometry.sine(turn), y: -Trigonometry.sine(turn + 0.25))
     }
-    let ys = unit.map(\.y), xs = unit.map(\.x)
-    let (top, bottom) = (ys.min() ?? 0, ys.max() ?? 1)
-    let (left, right) = (xs.min() ?? 0, xs.max() ?? 1)
+    let ys = unit.map(\.y)
+    let xs = unit.map(\.x)
+    let top = ys.min() ?? 0
+    let bottom = ys.max() ?? 1
+    let left = xs.min() ?? 0
+    let right = xs.max() ?? 1
     // Wider than four times its height a ring no longer looks like one.
     let width = min(rect.width, max(rect.height * 8, size.width * 4))
     let start = rect.x + (rect.width - width) / 2
@@ -52,7 +55,8 @@ struct Places {
     let rows = (count + most - 1) / most
     let perRow = (count + rows - 1) / rows
     return (0..<count).map { index in
-      let (row, column) = (index / perRow, index % perRow)
+      let row = index / perRow
+      let column = index % perRow
       let inRow = min(perRow, count - row * perRow)
       return Point(
         spread(column, of: inRow, size: size.width, from: rect.x, room: rect.width, edges: count > 1),
@@ -99,7 +103,8 @@ struct Places {
   /// A tier of more than four nodes has several columns, and so has one of names in a low room.
   private func low(_ tier: [Int]) -> [[Int]] {
     let most = size.height == 1 ? max(1, min(4, (rect.height + 1) / 2)) : 4
-    let columns = (tier.count + most - 1) / most, rows = (tier.count + columns - 1) / columns
+    let columns = (tier.count + most - 1) / most
+    let rows = (tier.count + columns - 1) / columns
     return stride(from: 0, to: tier.count, by: rows).map { Array(tier[$0..<min($0 + rows, tier.count)]) }
   }
   private func columns(_ tiers: [[Int]]) -> [Point] {
@@ -154,9 +159,8 @@ struct Places {
   private func inside(_ box: Rect, _ count: Int, _ column: Int) -> [Point] {
     let isWide = box.width >= twoColumns
     if count == 3, isWide {
-      let (near, far) = (
-        column == 0 ? box.maxX - size.width : box.x, column == 0 ? box.x : box.maxX - size.width
-      )
+      let near = column == 0 ? box.maxX - size.width : box.x
+      let far = column == 0 ? box.x : box.maxX - size.width
       return [
         Point(near, box.y + (box.height - size.height) / 2), Point(far, box.y),
         Point(far, box.maxY - size.height),
@@ -190,7 +194,8 @@ enum Trigonometry {
     if angle > Double.pi / 2 { angle = Double.pi - angle }
     if angle < -Double.pi / 2 { angle = -Double.pi - angle }
     let square = angle * angle
-    var term = angle, sum = angle
+    var term = angle
+    var sum = angle
     for power in stride(from: 2.0, through: 16, by: 2) {
       term *= -square / (power * (power + 1))
       sum += term

@@ -47,7 +47,8 @@ struct Region {
   private static func steps(
     _ inside: [Rect], _ outside: [Rect], _ room: Rect
   ) -> [(row: Int, column: Int)]? {
-    let none = room.x - 1, all = room.maxX
+    let none = room.x - 1
+    let all = room.maxX
     // What lies below or beside a row decides how far right the edge must be there, and how far it may be.
     func least(_ row: Int) -> Int { inside.filter { $0.maxY > row }.map(\.maxX).max() ?? none }
     func most(_ row: Int) -> Int {
@@ -81,10 +82,15 @@ struct Region {
   /// The edge is a box around `inside`, open at the borders of the room that `reaches` names.
   init?(box inside: [Rect], outside: [Rect], in room: Rect, reaches: Reach) {
     guard let first = inside.first else { return nil }
-    var (left, top, right, bottom) = (first.x, first.y, first.maxX, first.maxY)
+    var left = first.x
+    var top = first.y
+    var right = first.maxX
+    var bottom = first.maxY
     for card in inside {
-      (left, top) = (min(left, card.x), min(top, card.y))
-      (right, bottom) = (max(right, card.maxX), max(bottom, card.maxY))
+      left = min(left, card.x)
+      top = min(top, card.y)
+      right = max(right, card.maxX)
+      bottom = max(bottom, card.maxY)
     }
     // The edge itself stands around the box.
     if reaches.contains(.left) { left = room.x }
@@ -113,7 +119,9 @@ struct Region {
   }
   struct Reach: OptionSet {
     let rawValue: Int
-    static let left = Reach(rawValue: 1), top = Reach(rawValue: 2)
-    static let right = Reach(rawValue: 4), bottom = Reach(rawValue: 8)
+    static let left = Reach(rawValue: 1)
+    static let top = Reach(rawValue: 2)
+    static let right = Reach(rawValue: 4)
+    static let bottom = Reach(rawValue: 8)
   }
 }

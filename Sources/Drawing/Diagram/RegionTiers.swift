@@ -9,13 +9,15 @@ struct RegionTiers {
 
   /// Nil if somebody is in no region or no tier, or if not even names have room.
   init?(_ members: Members, in rect: Rect) {
-    let groups = members.groups, tiers = members.tiers
+    let groups = members.groups
+    let tiers = members.tiers
     guard !tiers.isEmpty, members.near.isEmpty,
       groups.flatMap(\.members).ordered() == Array(0..<members.nodes)
     else { return nil }
     // The lane between two regions is for their messages, and for a wall.
     let lane = rect.width < 70 ? 3 : rect.width / 6
-    let width = (rect.width - lane * (groups.count - 1)) / groups.count, height = rect.height - 2
+    let width = (rect.width - lane * (groups.count - 1)) / groups.count
+    let height = rect.height - 2
     let rows = groups.map { group in tiers.map { $0.filter(group.members.contains) } }
     let narrowest = (width - 2) / max(1, rows.joined().map(\.count).max() ?? 1) - 1
     guard height >= tiers.count, narrowest > members.longest else { return nil }
@@ -27,7 +29,8 @@ struct RegionTiers {
       let box = Rect(x: rect.x + column * (width + lane), y: rect.y, width: width, height: rect.height)
       regions.append((group.name, group.members, box))
       for (row, tier) in rows[column].enumerated() where !tier.isEmpty {
-        let cell = (width - 2) / tier.count, cardWidth = min(size == .chip ? 18 : 20, cell - 1)
+        let cell = (width - 2) / tier.count
+        let cardWidth = min(size == .chip ? 18 : 20, cell - 1)
         let y = box.y + 1 + (height - size.node.height) * row / max(1, tiers.count - 1)
         for (place, member) in tier.enumerated() {
           let x = box.x + 1 + place * cell + (cell - cardWidth + 1) / 2

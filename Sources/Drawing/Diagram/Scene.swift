@@ -6,7 +6,9 @@ package struct Loss: Equatable, Sendable {
   package var time: Instant
   package var reason: LossReason
   package init(message: MessageName, time: Instant, reason: LossReason) {
-    (self.message, self.time, self.reason) = (message, time, reason)
+    self.message = message
+    self.time = time
+    self.reason = reason
   }
 }
 
@@ -44,8 +46,12 @@ extension NodeView {
 
 /// One direction between two endpoints.
 package struct Direction: Hashable, Sendable {
-  package var from: NodeID, to: NodeID
-  package init(_ from: NodeID, _ to: NodeID) { (self.from, self.to) = (from, to) }
+  package var from: NodeID
+  package var to: NodeID
+  package init(_ from: NodeID, _ to: NodeID) {
+    self.from = from
+    self.to = to
+  }
   package var reversed: Direction { Direction(to, from) }
 }
 
@@ -53,7 +59,8 @@ package struct Direction: Hashable, Sendable {
 package struct Scene: Sendable {
   package var shape: Shape
   /// Which field colours a node, and which is drawn as a strip.
-  package let epoch: String?, strip: String?
+  package let epoch: String?
+  package let strip: String?
   /// The first letter of the epoch, as a label has it.
   private let epochLetter: String
   package var roster: Roster
@@ -78,9 +85,13 @@ package struct Scene: Sendable {
   package init(
     shape: Shape, epoch: String? = nil, strip: String? = nil, roster: Roster, now: Instant, nodes: [NodeView]
   ) {
-    (self.shape, self.epoch, self.strip) = (shape, epoch, strip)
+    self.shape = shape
+    self.epoch = epoch
+    self.strip = strip
     epochLetter = epoch?.prefix(1).uppercased() ?? ""
-    (self.roster, self.now, self.nodes) = (roster, now, nodes)
+    self.roster = roster
+    self.now = now
+    self.nodes = nodes
   }
 
   /// How long a loss stays on the screen, in time of the run.

@@ -3,7 +3,8 @@ import TUI
 
 /// How large a side of a partition is, in words: all of its nodes, or only those that vote where some do.
 struct SideWords {
-  let nodes: Int, of: Int
+  let nodes: Int
+  let of: Int
   let isVote: Bool
 
   /// The size of the side on which these endpoints are.
@@ -13,7 +14,11 @@ struct SideWords {
     }
     self.init(nodes: side.count { all.contains($0.index) }, of: all.count, isVote: scene.firstVoter != nil)
   }
-  init(nodes: Int, of: Int, isVote: Bool = true) { (self.nodes, self.of, self.isVote) = (nodes, of, isVote) }
+  init(nodes: Int, of: Int, isVote: Bool = true) {
+    self.nodes = nodes
+    self.of = of
+    self.isVote = isVote
+  }
 
   /// `majority 3 of 5`, `minority 2 of 5`; `half 2 of 4`, of which neither has a majority. Where nobody
   /// votes, `3 of 5 nodes`.
@@ -50,7 +55,8 @@ struct SideWords {
   /// In columns, as the eye sees it; a blank or the next row is no distance.
   private static func distance(_ run: Rect, _ wall: Wall) -> Int {
     wall.cells.map { stone in
-      let dx = max(0, run.x - stone.x, stone.x - run.maxX + 1), dy = abs(stone.y - run.y)
+      let dx = max(0, run.x - stone.x, stone.x - run.maxX + 1)
+      let dy = abs(stone.y - run.y)
       return dx + 2 * dy
     }.min() ?? 0
   }

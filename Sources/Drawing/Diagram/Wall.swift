@@ -14,7 +14,10 @@ struct Wall {
 
   /// A part of a side, as places in it, and the edge around it.
   private struct Piece {
-    let side: Int, cards: [Int], region: Region, cost: Int
+    let side: Int
+    let cards: [Int]
+    let region: Region
+    let cost: Int
   }
 
   /// nil where no such wall is simple enough to be read.
@@ -32,7 +35,8 @@ struct Wall {
         room.contains(Point(x, y)) && free[(y - room.y) * room.width + x - room.x]
           && piece.region.contains(x, y)
       }
-      var stones: [Int] = [], own: [Int] = []
+      var stones: [Int] = []
+      var own: [Int] = []
       for y in room.y..<room.maxY {
         for x in room.x..<room.maxX {
           let place = (y - room.y) * room.width + x - room.x
@@ -44,8 +48,14 @@ struct Wall {
           }
         }
       }
-      for place in own { (owners[place], free[place]) = (index, false) }
-      for place in stones { (owners[place], free[place]) = (Self.stone, false) }
+      for place in own {
+        owners[place] = index
+        free[place] = false
+      }
+      for place in stones {
+        owners[place] = Self.stone
+        free[place] = false
+      }
     }
     self.owners = owners
     cells = owners.indices.filter { owners[$0] == Self.stone }.map { place in
@@ -85,7 +95,8 @@ struct Wall {
   }
   /// In which part a cell is; what is outside of the room counts to its nearest cell.
   func part(of cell: Point) -> Int {
-    let x = min(room.maxX - 1, max(room.x, cell.x)), y = min(room.maxY - 1, max(room.y, cell.y))
+    let x = min(room.maxX - 1, max(room.x, cell.x))
+    let y = min(room.maxY - 1, max(room.y, cell.y))
     return owners[(y - room.y) * room.width + x - room.x]
   }
   func isStone(_ point: Point) -> Bool {
@@ -151,7 +162,8 @@ struct Wall {
     var best: Piece?
     for (tightness, margin) in [(3, 1), (1, 1), (1, 0), (0, 0)].enumerated() {
       func grown(_ card: Rect) -> Rect { card.grown(by: margin.0, margin.1).intersection(room) }
-      let inside = cards.map { grown(sides[side][$0]) }, outside = others.map(grown)
+      let inside = cards.map { grown(sides[side][$0]) }
+      let outside = others.map(grown)
       for region in regions(inside, outside, room) {
         let crossed = links.joined().count { crosses($0, region) }
         let cost = 3 * region.bends + 4 * (region.pieces - 1) + 2 * tightness + 2 * crossed
@@ -175,7 +187,8 @@ struct Wall {
     return regions.filter { $0.bends <= 5 }
   }
   private static func crosses(_ link: (Spot, Spot), _ region: Region) -> Bool {
-    let start = link.0.cell, steps = max(2, Int(link.0.distance(to: link.1)) / 2)
+    let start = link.0.cell
+    let steps = max(2, Int(link.0.distance(to: link.1)) / 2)
     let isIn = region.contains(start.x, start.y)
     return (1...steps).contains { step in
       let cell = link.0.towards(link.1, Double(step) / Double(steps)).cell

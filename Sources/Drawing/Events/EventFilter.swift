@@ -7,7 +7,9 @@ package struct EventFilter: Hashable, Sendable {
   package var kind: TraceView.Kind?
   package var text: String?
   package init(node: String? = nil, kind: TraceView.Kind? = nil, text: String? = nil) {
-    (self.node, self.kind, self.text) = (node, kind, text)
+    self.node = node
+    self.kind = kind
+    self.text = text
   }
   package static let all = EventFilter()
   /// The kinds that a filter can name, in the order in which a key goes through them.
@@ -36,16 +38,21 @@ package struct EventFilter: Hashable, Sendable {
 /// The records that a filter lets through, found from the newest backwards, a part at a time.
 package struct EventScan: Sendable {
   package struct Question: Equatable, Sendable {
-    var filter: EventFilter, fog: NodeID?, generation: Int
+    var filter: EventFilter
+    var fog: NodeID?
+    var generation: Int
     package init(filter: EventFilter, fog: NodeID?, generation: Int) {
-      (self.filter, self.fog, self.generation) = (filter, fog, generation)
+      self.filter = filter
+      self.fog = fog
+      self.generation = generation
     }
   }
   private(set) var question: Question?
   /// Oldest first.
   package private(set) var found: [Int] = []
   /// The records from `low` up to `high` were looked at.
-  private var low = 0, high = 0
+  private var low = 0
+  private var high = 0
   package var isComplete: Bool { low == 0 }
 
   package init() {}
@@ -54,7 +61,10 @@ package struct EventScan: Sendable {
   package mutating func follow(_ world: any World, _ question: Question, wanted: Int = .max, limit: Int) {
     let count = world.traceCount
     if question != self.question || count > high + limit {
-      (self.question, found, low, high) = (question, [], count, count)
+      self.question = question
+      found = []
+      low = count
+      high = count
     }
     if count < high {
       while let last = found.last, last >= count { found.removeLast() }
@@ -73,7 +83,8 @@ package struct EventScan: Sendable {
   }
 
   static func test(_ question: Question, _ world: any World) -> (Int) -> Bool {
-    let filter = question.filter, fog = question.fog
+    let filter = question.filter
+    let fog = question.fog
     let node = filter.node.map { world.roster.id(named: $0) ?? NodeID(-1) }
     let needle = filter.text?.lowercased()
     return { index in
@@ -102,12 +113,16 @@ package struct EventList {
   /// How many records there are in all.
   var total: Int
 
-  package init(found: [Int]?, total: Int) { (self.found, self.total) = (found, total) }
+  package init(found: [Int]?, total: Int) {
+    self.found = found
+    self.total = total
+  }
   package var count: Int { found?.count ?? total }
   package subscript(place: Int) -> Int { found?[place] ?? place }
   /// The place of the last record at or before `index`; -1 where there is none.
   package func place(of index: Int) -> Int {
-    var low = 0, high = count
+    var low = 0
+    var high = count
     while low < high {
       let middle = (low + high) / 2
       if self[middle] <= index { low = middle + 1 } else { high = middle }

@@ -28,8 +28,13 @@ package struct EventsPane: Pane {
     _ lines: [TraceView], count: Int, roster: Roster, theme: Theme, selected: Int? = nil, fog: NodeID? = nil,
     isFocused: Bool = false
   ) {
-    (self.lines, self.count, self.roster, self.theme) = (lines, count, roster, theme)
-    (self.selected, self.fog, self.isFocused) = (selected, fog, isFocused)
+    self.lines = lines
+    self.count = count
+    self.roster = roster
+    self.theme = theme
+    self.selected = selected
+    self.fog = fog
+    self.isFocused = isFocused
   }
   /// The newest lines of a world, as many as any pane can show.
   package init(

@@ -6,16 +6,19 @@ import Wording
 /// What a checker says of the clients' operations, key by key, followed from frame to frame.
 package struct HistoryChecks: Sendable {
   package struct Broken: Sendable {
-    package let key: String, sentence: String
+    package let key: String
+    package let sentence: String
     /// The number of the operation that no order has room for, and of those that leave it no room.
-    package let stuck: Int, others: [Int]
+    package let stuck: Int
+    package let others: [Int]
     /// The numbers of the longest order that is possible.
     let order: [Int]
   }
   /// What is known at one moment of the run.
   private struct State: Sendable {
     /// The number of trace records at that moment, and of the operations that had begun.
-    var traceCount = 0, seen = 0
+    var traceCount = 0
+    var seen = 0
     /// In the order of the first operation on each key.
     var watches: [OnlineChecker] = []
     var broken: Broken?

@@ -36,8 +36,13 @@ package struct HistoryPane: Pane {
     _ operations: [Operation], roster: Roster, now: Instant, verdict: String = "",
     broken: HistoryChecks.Broken? = nil, cursor: Int? = nil, theme: Theme, isFocused: Bool = false
   ) {
-    (self.broken, self.cursor, self.roster, self.now) = (broken, cursor, roster, now)
-    (self.verdict, self.theme, self.isFocused) = (verdict, theme, isFocused)
+    self.broken = broken
+    self.cursor = cursor
+    self.roster = roster
+    self.now = now
+    self.verdict = verdict
+    self.theme = theme
+    self.isFocused = isFocused
     self.operations = Array(operations.suffix(Self.most))
     // Those that the checker speaks of are there however old they are.
     let told = broken.map { [$0.stuck] + $0.others } ?? []
@@ -87,14 +92,21 @@ package struct HistoryPane: Pane {
 
   /// Bars above; below them, where there is room, what breaks the order, why, and the newest in words.
   private struct Rows {
-    var bars: Rect, axis: Rect, culprit: Rect, reason: Rect, list: Rect
+    var bars: Rect
+    var axis: Rect
+    var culprit: Rect
+    var reason: Rect
+    var list: Rect
     var sentence: [String] = []
     /// The operations of each row of bars, from the top.
     var lanes: [[Operation]] = []
 
     init(_ pane: HistoryPane, in room: Rect) {
       let none = Rect(x: room.x, y: room.y, width: room.width, height: 0)
-      (bars, axis, culprit, reason) = (none, none, none, none)
+      bars = none
+      axis = none
+      culprit = none
+      reason = none
       list = room
       if room.width >= 30 {
         lanes = pane.lanes(most: max(1, room.height / 2))
@@ -220,7 +232,8 @@ package struct HistoryPane: Pane {
     let step = order?.steps[operation.number]
     // The numbers of an order are only in the list: in a bar they would look like moments.
     let status = order == nil && operation.status != .pending ? operation.status.text : ""
-    let initial = String(operation.kind.prefix(1)), letter = step?.letter ?? initial
+    let initial = String(operation.kind.prefix(1))
+    let letter = step?.letter ?? initial
     let value = operation.effect == .read ? operation.output : operation.input
     let brevity = (step == nil ? "" : "\(letter) ") + initial + " " + (value.map { brief($0) } ?? "")
     let middle = step == nil ? brevity : "\(letter) \(operation.kind) \(value.map { brief($0) } ?? "")"

@@ -8,7 +8,8 @@ package struct ShownOrder: Sendable {
   package struct Step: Sendable {
     package var letter: String
     /// Its place in the order, from 1, and what is true then, in words; nil while it has none.
-    var place: Int?, effect: String?
+    var place: Int?
+    var effect: String?
     /// Whether the order is wrong here, and the learner has heard so.
     var isFlawed = false
   }
@@ -22,7 +23,8 @@ package struct ShownOrder: Sendable {
       if let place = order.firstIndex(of: index), values.indices.contains(place) {
         let value = values[place] == .none ? "nothing" : brief(values[place])
         let isUnlike = operation.effect == .read && operation.output.map { $0 != values[place] } ?? false
-        (step.place, step.effect) = (place + 1, "\(isUnlike ? "would read" : "then") \(value)")
+        step.place = place + 1
+        step.effect = "\(isUnlike ? "would read" : "then") \(value)"
       }
       steps[operation.number] = step
     }

@@ -11,7 +11,8 @@ package struct CausalCones: Sendable {
   private var event: TraceEvent?
   private var generation = -1
   /// The records that are not read yet: before the first, and from the second on.
-  private var first = 0, next = 0
+  private var first = 0
+  private var next = 0
 
   package init() {}
 
@@ -47,8 +48,10 @@ package struct CausalCones: Sendable {
   package mutating func follow(_ event: TraceEvent, in world: any World, generation: Int) {
     if event != self.event || generation != self.generation {
       self = CausalCones()
-      (self.event, self.generation) = (event, generation)
-      (first, next) = (event.index, event.index + 1)
+      self.event = event
+      self.generation = generation
+      first = event.index
+      next = event.index + 1
       past.begin(with: event)
       future.begin(with: event)
     }

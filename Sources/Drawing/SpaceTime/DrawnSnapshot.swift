@@ -4,14 +4,16 @@ import Wording
 
 /// A snapshot that was drawn through the diagram, with what it shows.
 package struct DrawnSnapshot: Sendable {
-  package let snapshot: GlobalSnapshot, content: GlobalSnapshot.Content
+  package let snapshot: GlobalSnapshot
+  package let content: GlobalSnapshot.Content
   /// The last event of each node in it. By these, a run is known in which they have not happened.
   private let events: [TraceEvent]
 
   /// nil if the snapshot is none of this run.
   package init?(_ snapshot: GlobalSnapshot, in world: any World) {
     guard let content = snapshot.content(in: world) else { return nil }
-    (self.snapshot, self.content) = (snapshot, content)
+    self.snapshot = snapshot
+    self.content = content
     events = snapshot.events.compactMap(world.event)
   }
   package func shown(in world: any World) -> DrawnSnapshot? {

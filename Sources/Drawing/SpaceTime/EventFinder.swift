@@ -17,7 +17,8 @@ package struct EventFinder: Sendable {
   package mutating func follow(_ world: any World, names: [EventName], generation: Int) {
     if generation != self.generation || names != self.names {
       self = EventFinder()
-      (self.names, self.generation) = (names, generation)
+      self.names = names
+      self.generation = generation
       events = names.map { _ in nil }
       counts = Array(repeating: 0, count: world.roster.count)
     }

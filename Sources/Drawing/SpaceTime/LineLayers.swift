@@ -7,7 +7,10 @@ struct LineLayers {
   private var dots: [(style: Style, dots: DotCanvas)] = []
   private var strokes: [(style: Style, cells: [(place: Point, sign: Unicode.Scalar)])] = []
 
-  init(_ rect: Rect, _ glyphs: GlyphLevel) { (self.rect, self.glyphs) = (rect, glyphs) }
+  init(_ rect: Rect, _ glyphs: GlyphLevel) {
+    self.rect = rect
+    self.glyphs = glyphs
+  }
 
   /// Adds lines from point to point, in dots.
   mutating func add(_ points: [Point], _ style: Style) {
@@ -31,7 +34,8 @@ struct LineLayers {
   private static func sign(_ index: Int, in line: [Point]) -> Unicode.Scalar {
     let first = min(index, line.count - 2)
     guard first >= 0 else { return "│" }
-    let x = line[first + 1].x - line[first].x, y = line[first + 1].y - line[first].y
+    let x = line[first + 1].x - line[first].x
+    let y = line[first + 1].y - line[first].y
     if x == 0 { return "│" }
     if y == 0 { return "╌" }
     return x * y > 0 ? "╲" : "╱"

@@ -30,7 +30,8 @@ struct SpaceTimeEvents {
   }
   /// A node that does not run for a while.
   struct Pause: Equatable {
-    var node: NodeID, from: Instant
+    var node: NodeID
+    var from: Instant
     /// Nil while it lasts.
     var to: Instant?
     var isCrash: Bool
@@ -41,7 +42,8 @@ struct SpaceTimeEvents {
   private(set) var pauses: [Pause] = []
 
   /// How many records are read at most, and how many around them for messages that cross the window's sides.
-  static let limit = 1200, margin = 300
+  static let limit = 1200
+  static let margin = 300
 
   /// Reads what lies between two instants of the run, up to its present.
   init(_ world: any World, from start: Instant, to end: Instant, fog: NodeID? = nil) {
@@ -120,7 +122,8 @@ struct SpaceTimeEvents {
       arrow.stops = [(arrow.start, world.now, 0.15)]
     } else if flight.isReady {
       let arrival = arrow.start + .microseconds(Self.usual(flight.name, world))
-      (arrow.end, arrow.finish) = (.waiting, min(arrival, world.now))
+      arrow.end = .waiting
+      arrow.finish = min(arrival, world.now)
     } else if let due = flight.due {
       arrow.end = flight.willBeBlocked ? .blocked(due: due) : .flying(due: due)
     }
@@ -201,7 +204,8 @@ struct SpaceTimeEvents {
 extension World {
   /// The index of the first record after an instant; the number of records where there is none.
   package func firstTraceIndex(after time: Instant) -> Int {
-    var low = 0, high = traceCount
+    var low = 0
+    var high = traceCount
     while low < high {
       let middle = (low + high) / 2
       if traceEvent(middle).time > time { high = middle } else { low = middle + 1 }

@@ -37,9 +37,16 @@ package struct SpaceTimePane: Pane {
     _ world: any World, theme: Theme, selected: Int? = nil, picks: [Int] = [], asks: Bool = false,
     node: NodeID? = nil, fog: NodeID? = nil, isTurned: Bool = false, isFocused: Bool = false
   ) {
-    (self.world, self.theme, self.selected, self.picks) = (world, theme, selected, picks)
-    (self.asks, self.node, self.fog, self.isFocused) = (asks, node, fog, isFocused)
-    (wish.isTurned, wish.isFoggy) = (isTurned, fog != nil)
+    self.world = world
+    self.theme = theme
+    self.selected = selected
+    self.picks = picks
+    self.asks = asks
+    self.node = node
+    self.fog = fog
+    self.isFocused = isFocused
+    wish.isTurned = isTurned
+    wish.isFoggy = fog != nil
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {

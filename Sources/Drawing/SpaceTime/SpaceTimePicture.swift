@@ -29,7 +29,9 @@ struct SpaceTimePicture {
     var tail: String { count > 1 ? "\(count)" : "" }
   }
   private struct Burst {
-    var from: NodeID, place: Point, cause: String
+    var from: NodeID
+    var place: Point
+    var cause: String
     /// So near that their signs would stand beside each other.
     func isOne(with other: Burst) -> Bool {
       from == other.from && cause == other.cause && abs(place.x - other.place.x) <= 2
@@ -41,7 +43,8 @@ struct SpaceTimePicture {
   var now: Instant { pane.world.now }
 
   init(_ pane: SpaceTimePane, _ scale: TimeScale) {
-    (self.pane, self.scale) = (pane, scale)
+    self.pane = pane
+    self.scale = scale
     let chronicle = SpaceTimeEvents(
       pane.world, from: scale.start, to: min(scale.end, pane.world.now), fog: pane.fog)
     // Who draws a snapshot sees what is in it, and not what an event can have to do with.
@@ -84,7 +87,8 @@ struct SpaceTimePicture {
 
   private func drawNames(on canvas: inout Canvas, in rect: Rect) {
     for (lane, id) in scale.lanes.enumerated() {
-      let name = world.roster.name(id), line = scale.line(lane)
+      let name = world.roster.name(id)
+      let line = scale.line(lane)
       let style = Style(attributes: .bold)
       if scale.isVertical {
         let text = name.fitted(to: max(1, scale.step - 1))
@@ -115,7 +119,8 @@ struct SpaceTimePicture {
     _ lane: Int, _ from: Instant, _ to: Instant, _ sign: Unicode.Scalar, _ style: Style,
     _ canvas: inout Canvas
   ) {
-    let first = scale.place(max(from, scale.start)), last = scale.place(to)
+    let first = scale.place(max(from, scale.start))
+    let last = scale.place(to)
     guard first <= last else { return }
     for place in first...min(last, max(scale.room.maxX, scale.room.maxY)) {
       let point = scale.isVertical ? Point(scale.line(lane), place) : Point(place, scale.line(lane))
@@ -144,7 +149,8 @@ struct SpaceTimePicture {
   /// The present crosses all lines.
   private func drawPresent(on canvas: inout Canvas) {
     guard scale.shows(now) else { return }
-    let place = scale.place(now), style = theme.style(.accent)
+    let place = scale.place(now)
+    let style = theme.style(.accent)
     let last = (scale.isVertical ? scale.room.maxX : scale.room.maxY)
     for other in (scale.isVertical ? scale.room.x : scale.room.y)..<last {
       let point = scale.isVertical ? Point(other, place) : Point(place, other)
@@ -173,7 +179,8 @@ struct SpaceTimePicture {
   }
 
   private func points(_ arrow: SpaceTimeEvents.Arrow) -> [Point] {
-    let (from, to) = (arrow.name.from, arrow.name.to)
+    let from = arrow.name.from
+    let to = arrow.name.to
     func dot(_ time: Instant, _ share: Double) -> Point { scale.dot(time, from: from, to: to, share: share) }
     var points = [dot(arrow.start, 0)]
     for stop in arrow.stops {
@@ -305,7 +312,8 @@ struct SpaceTimePicture {
   }
   private mutating func finishBursts() {
     for (burst, mark, names) in bursts {
-      let kinds = Set(names.map(\.kind)), all = Set(names.map(\.numbered))
+      let kinds = Set(names.map(\.kind))
+      let all = Set(names.map(\.numbered))
       let name = all.count == 1 ? names[0].numbered : kinds.count == 1 ? names[0].kind : "messages"
       marks[mark].count = names.count
       marks[mark].labels = Self.lossLabels(name, burst.cause)

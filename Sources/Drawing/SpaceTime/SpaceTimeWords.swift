@@ -162,7 +162,8 @@ extension SpaceTimePicture {
   }
   /// Where the present is; where it is not seen, that it is further on.
   private func drawNow(on canvas: inout Canvas, in rect: Rect) {
-    let place = scale.place(now), accent = current
+    let place = scale.place(now)
+    let accent = current
     let time = clock(pane.own?.reading(at: now) ?? now)
     if scale.isVertical {
       let row = min(place, scale.room.maxY - 1)

@@ -7,7 +7,8 @@ package struct StampLog: Sendable {
   private var clocks = VectorStamps(endpoints: 0)
   /// Stamps one after the other, by the index of the event; those of records that have none are zeros.
   private var entries: [UInt32] = []
-  private var count = 0, size = 0
+  private var count = 0
+  private var size = 0
   private var generation = -1
 
   package init() {}
@@ -16,7 +17,8 @@ package struct StampLog: Sendable {
   package mutating func follow(_ world: any World, generation: Int) {
     if generation != self.generation {
       self = StampLog()
-      (self.generation, size) = (generation, world.roster.count)
+      self.generation = generation
+      size = world.roster.count
       clocks = VectorStamps(endpoints: size)
     }
     while count < world.traceCount {

@@ -35,7 +35,8 @@ package struct TimeScale {
   ///   - room: the whole inside of the panel; names and the axis are taken off.
   ///   - focus: what is in the middle where there is no room for all lines.
   init(_ world: any World, in inside: Rect, focus: NodeID?, _ wish: Wish = Wish()) {
-    let all = world.roster.ids, count = max(1, all.count)
+    let all = world.roster.ids
+    let count = max(1, all.count)
     isVertical = Self.isTall(inside, lanes: count) != wish.isTurned
     let names = all.map { world.roster.name($0).columns }.max() ?? 0
     let gutter = isVertical ? min(7, inside.width / 4) : min(names, 10, inside.width / 4) + 1
@@ -84,7 +85,8 @@ package struct TimeScale {
   private static func gaps(_ isClient: [Bool], across: Int, isVertical: Bool) -> [Int] {
     guard isClient.count > 1 else { return [] }
     let count = isClient.count - 1
-    let least = isVertical ? 4 : 1, most = isVertical ? 60 : 12
+    let least = isVertical ? 4 : 1
+    let most = isVertical ? 60 : 12
     let even = max(least, (across - 1) / count)
     // What is written beside the outer lines needs room, too.
     let side = isVertical ? 8 : 1
@@ -101,7 +103,8 @@ package struct TimeScale {
   /// microseconds.
   private static func delays(_ world: any World, isFoggy: Bool) -> (least: Int64, most: Int64) {
     let nodes = world.roster.nodes.indices.map { NodeID($0) }
-    var least = Int64.max, most: Int64 = 0
+    var least = Int64.max
+    var most: Int64 = 0
     for from in nodes {
       for to in nodes where to != from {
         let link = world.link(from: from, to: to)
@@ -121,7 +124,8 @@ package struct TimeScale {
   ) -> Int64 {
     // How much happens elsewhere is not for a node to know.
     let gap = isFoggy ? 0 : world.now.microseconds / Int64(max(1, world.traceCount))
-    let finest = delay / (isVertical ? 5 : 9), coarsest = delay / (isVertical ? 2 : 3)
+    let finest = delay / (isVertical ? 5 : 9)
+    let coarsest = delay / (isVertical ? 2 : 3)
     let busy = gap * 24 / max(1, cells)
     return ladder(max(1, min(max(finest, busy), max(finest, coarsest))), 0)
   }
@@ -166,7 +170,8 @@ package struct TimeScale {
   /// a lane that is not shown is beyond the side of the room.
   func dot(_ time: Instant, from: NodeID, to: NodeID, share: Double) -> Point {
     let size = isVertical ? 2 : 4
-    let a = position(from) * size, b = position(to) * size
+    let a = position(from) * size
+    let b = position(to) * size
     let (first, last) =
       a < b ? (a + size, b - 1) : a > b ? (a - 1, b + size) : (a + size / 2, b + size / 2)
     let across = Int((Double(first) + Double(last - first) * share).rounded(.down))

@@ -59,31 +59,50 @@ package struct TimelinePane: Pane {
   private static func signText(_ sign: Sign) -> String { String(Character(sign.scalar)) }
 
   package struct Mark: Equatable, Sendable {
-    package var time: Instant, sign: Sign
-    package init(_ time: Instant, _ sign: Sign) { (self.time, self.sign) = (time, sign) }
+    package var time: Instant
+    package var sign: Sign
+    package init(_ time: Instant, _ sign: Sign) {
+      self.time = time
+      self.sign = sign
+    }
   }
   /// From its start to that of the next: an epoch, in the colour that its nodes have.
   package struct Band: Equatable, Sendable {
-    package var start: Instant, label: String, identity: Int
+    package var start: Instant
+    package var label: String
+    package var identity: Int
     package init(_ start: Instant, _ label: String, identity: Int) {
-      (self.start, self.label, self.identity) = (start, label, identity)
+      self.start = start
+      self.label = label
+      self.identity = identity
     }
   }
   /// For how long something was not as usual; nil: it lasts.
   package struct Spell: Equatable, Sendable {
-    package var kind: FaultInterval.Kind, start: Instant, end: Instant?, label: String
+    package var kind: FaultInterval.Kind
+    package var start: Instant
+    package var end: Instant?
+    package var label: String
     package init(_ kind: FaultInterval.Kind, _ start: Instant, _ end: Instant?, _ label: String) {
-      (self.kind, self.start, self.end, self.label) = (kind, start, end, label)
+      self.kind = kind
+      self.start = start
+      self.end = end
+      self.label = label
     }
   }
   /// A branch that is not this one: from where it parts to where it was left.
   package struct Sibling: Equatable, Sendable {
-    package var name: String, start: Instant, end: Instant
+    package var name: String
+    package var start: Instant
+    package var end: Instant
     package init(_ name: String, _ start: Instant, _ end: Instant) {
-      (self.name, self.start, self.end) = (name, start, end)
+      self.name = name
+      self.start = start
+      self.end = end
     }
   }
-  package var bands: [Band], marks: [Mark]
+  package var bands: [Band]
+  package var marks: [Mark]
   package var spells: [Spell] = []
   package var siblings: [Sibling] = []
   package var now: Instant
@@ -97,7 +116,8 @@ package struct TimelinePane: Pane {
   /// Whether something else stands where the frame would end.
   package var isOpen = false
   /// Where this branch left its parent, and how many other branches there are.
-  package var fork: Instant?, others: Int
+  package var fork: Instant?
+  package var others: Int
   package var theme: Theme
   package var isFocused: Bool
 
@@ -106,9 +126,15 @@ package struct TimelinePane: Pane {
     fork: Instant? = nil, others: Int = 0, theme: Theme,
     isFocused: Bool = false
   ) {
-    (self.bands, self.marks, self.now, self.edge) = (bands, marks, now, edge)
-    (self.branch, self.fork, self.others) = (branch, fork, others)
-    (self.theme, self.isFocused) = (theme, isFocused)
+    self.bands = bands
+    self.marks = marks
+    self.now = now
+    self.edge = edge
+    self.branch = branch
+    self.fork = fork
+    self.others = others
+    self.theme = theme
+    self.isFocused = isFocused
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -222,7 +248,8 @@ package struct TimelinePane: Pane {
     _ label: String, from start: Int, to next: Int, row: Int, _ style: Style, on canvas: inout Canvas,
     in rect: Rect
   ) {
-    let label = " \(label) ", playhead = column(now, rect)
+    let label = " \(label) "
+    let playhead = column(now, rect)
     guard label.columns + 1 <= next - start else { return }
     let isCovered = (start..<start + label.columns).contains(playhead)
     var place = start
@@ -236,7 +263,8 @@ package struct TimelinePane: Pane {
 
   /// Nodes that were down, frozen or slow, and links that were cut: what matters more lies above the rest.
   private func drawSpells(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
-    let playhead = column(now, rect), y = rect.y + row
+    let playhead = column(now, rect)
+    let y = rect.y + row
     let limit = column(max(edge, now), rect)
     let ranked = spells.ordered { ($0.kind, $0.start) < ($1.kind, $1.start) }
     var owner: [Int: Int] = [:]
@@ -286,8 +314,10 @@ package struct TimelinePane: Pane {
   /// The other branches, a row each while there is room.
   private func drawSiblings(from row: Int, on canvas: inout Canvas, in rect: Rect) {
     for (index, sibling) in siblings.enumerated() where rect.y + row + index < rect.maxY {
-      let y = rect.y + row + index, style = theme.style(.muted)
-      let start = column(sibling.start, rect), end = column(sibling.end, rect)
+      let y = rect.y + row + index
+      let style = theme.style(.muted)
+      let start = column(sibling.start, rect)
+      let end = column(sibling.end, rect)
       for x in start...max(start, end) { canvas[Point(x, y)] = Cell("─", style) }
       canvas[Point(start, y)] = Cell("└", style)
       let name = " \(sibling.name) "

@@ -54,7 +54,8 @@ extension Core {
   mutating func unclog(_ pair: Int) {
     network.unclog(pair)
     let ends = network.ends(of: pair)
-    var waiting: [Int] = [], moving: Set<UInt32> = []
+    var waiting: [Int] = []
+    var moving: Set<UInt32> = []
     for index in flights.indices where flights[index].state != .free {
       let flight = flights[index]
       moving.insert(flight.message)

@@ -7,7 +7,8 @@
 struct Core: Sendable {
   let setup: Setup
   let schema: Schema
-  let nodeCount: Int, endpointCount: Int
+  let nodeCount: Int
+  let endpointCount: Int
   /// All kinds of message: those that nodes send, one for each kind of request, and `reply`.
   let kinds: [String]
   let messageKindCount: Int
@@ -74,9 +75,11 @@ struct Core: Sendable {
 
   /// - Parameter latency: the delay of the links between nodes until a command changes it.
   init(setup: Setup, schema: Schema, latency: Duration) {
-    (self.setup, self.schema) = (setup, schema)
+    self.setup = setup
+    self.schema = schema
     let roster = setup.roster
-    (nodeCount, endpointCount) = (roster.nodes.count, roster.count)
+    nodeCount = roster.nodes.count
+    endpointCount = roster.count
     messageKindCount = schema.messageKinds.count
     kinds = schema.allMessageKinds
     memory = MemoryUse(nodeCount: nodeCount)
@@ -131,12 +134,16 @@ struct HandlerCall: Sendable {
   }
   let event: Event
   /// The index of the node, and of the endpoint that sent the message; -1 if there is none.
-  let node: Int, sender: Int
+  let node: Int
+  let sender: Int
   let content: Int
 
   @inline(__always)
   init(_ event: Event, node: Int = -1, sender: Int = -1, content: Int = 0) {
-    (self.event, self.node, self.sender, self.content) = (event, node, sender, content)
+    self.event = event
+    self.node = node
+    self.sender = sender
+    self.content = content
   }
   static let none = HandlerCall(.none)
 }

@@ -15,7 +15,8 @@ package struct Digest: Sendable {
     bits ^= bits >> 29
   }
   mutating func fold(_ text: String) {
-    var word: UInt64 = 0, count: UInt64 = 0
+    var word: UInt64 = 0
+    var count: UInt64 = 0
     for byte in text.utf8 {
       word = word << 8 | UInt64(byte)
       count += 1
@@ -47,9 +48,11 @@ extension Core {
       toSkip = stride - 1
       let (node, other) = ends(of: record)
       let message = message(of: record)
-      let from = UInt64(UInt32(bitPattern: Int32(node))), to = UInt64(UInt32(bitPattern: Int32(other)))
+      let from = UInt64(UInt32(bitPattern: Int32(node)))
+      let to = UInt64(UInt32(bitPattern: Int32(other)))
       digest.fold(from << 32 | to)
-      let number = UInt64(message?.number ?? 0) << 32, copy = UInt64(message?.copy ?? 0) << 16
+      let number = UInt64(message?.number ?? 0) << 32
+      let copy = UInt64(message?.copy ?? 0) << 16
       digest.fold(number | copy | UInt64(record.kind.digestCode) << 8 | UInt64(record.detail))
       digest.fold(UInt64(record.lamport))
       fold(contentOf: record, payloads, into: &digest)

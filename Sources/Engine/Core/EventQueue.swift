@@ -43,7 +43,8 @@ struct EventQueue: Sendable {
     var next: UInt32
   }
   private struct Day: Sendable {
-    var head: UInt32, tail: UInt32
+    var head: UInt32
+    var tail: UInt32
   }
   private static var none: UInt32 { .max }
   private static var dayBits: Int64 { 6 }

@@ -60,7 +60,9 @@ public struct LocalClock: Equatable, Sendable {
   /// Applies a correction by the node. If a slew is still running, the rest of it is dropped.
   mutating func correct(_ correction: ClockCorrection, at now: Instant) {
     offset += slewed(at: now.microseconds)
-    (slew, slewing, slewPPM) = (0, now.microseconds, 0)
+    slew = 0
+    slewing = now.microseconds
+    slewPPM = 0
     switch correction {
     case .step(let step): jump(by: step)
     case .slew(let whole, let ppm):
@@ -97,7 +99,9 @@ enum ClockCorrection: Sendable {
 
 /// A change of a node's clock, by a command or by the node: from `instant` on, its clock is `clock`.
 public struct ClockChange: Equatable, Sendable {
-  public let instant: Instant, node: NodeID, clock: LocalClock
+  public let instant: Instant
+  public let node: NodeID
+  public let clock: LocalClock
   /// Whether the node itself changed its clock.
   public let isCorrection: Bool
 }

@@ -44,7 +44,8 @@ struct LogicalClocks: Sendable {
   @inline(__always)
   private mutating func carry(_ flight: Int, vectorOf index: Int) {
     makeRoom(for: flight)
-    let (own, its) = (index &* count, flight &* count)
+    let own = index &* count
+    let its = flight &* count
     carried.overwrite(from: its, with: vectors, from: own, count: count)
   }
   mutating func copyStamp(from flight: Int, to copy: Int) {
@@ -66,7 +67,8 @@ struct LogicalClocks: Sendable {
   }
   @inline(__always)
   private mutating func merge(_ flight: Int, into index: Int) {
-    let (own, its) = (index &* count, flight &* count)
+    let own = index &* count
+    let its = flight &* count
     vectors.raise(from: own, to: carried, from: its, count: count)
     vectors[own &+ index] &+= 1
   }

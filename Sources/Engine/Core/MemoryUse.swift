@@ -94,7 +94,8 @@ private func bytesOutside<Elements: Collection>(ofUnordered elements: Elements) 
 }
 
 private func bytesOutside<List: RandomAccessCollection>(ofElements list: List) -> Int {
-  let count = list.count, samples = min(count, 16)
+  let count = list.count
+  let samples = min(count, 16)
   guard samples > 0 else { return 0 }
   let sum = (0..<samples).reduce(0) { sum, sample in
     sum + bytesOutside(of: list[list.index(list.startIndex, offsetBy: sample * count / samples)])

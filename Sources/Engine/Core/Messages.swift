@@ -49,7 +49,8 @@ extension Core {
   private mutating func sendOverFaultyLink(
     _ message: SentMessage, _ place: UInt32, _ stamp: UInt32, _ chance: MessageRandomness
   ) {
-    let (from, to) = (Int(message.from), Int(message.to))
+    let from = Int(message.from)
+    let to = Int(message.to)
     let link = network.link(from: from, to: to)
     if let loss = network.block(from: from, to: to, link, kind: message.kind)
       ?? (chance.isLost(ppm: link.rule.lossPPM) ? .chance : nil)
@@ -110,7 +111,8 @@ extension Core {
     copy.state = .flying
     copy.isHandedOver = false
     copy.sent = now.microseconds
-    let (from, to) = (Int(copy.from), Int(copy.to))
+    let from = Int(copy.from)
+    let to = Int(copy.to)
     copy.due =
       now.microseconds + network.link(from: from, to: to).rule.copyDelay(network.chances.chance(of: message))
     copy.order = nextOrder()
@@ -181,7 +183,8 @@ extension Core {
   }
 
   private func block(_ index: Int) -> LossReason? {
-    let (from, to) = (Int(flights[index].from), Int(flights[index].to))
+    let from = Int(flights[index].from)
+    let to = Int(flights[index].to)
     let link = network.link(from: from, to: to)
     return network.block(from: from, to: to, link, kind: trace.messages[Int(flights[index].message)].kind)
   }
@@ -201,8 +204,10 @@ extension Core {
   @inline(__always)
   mutating func deliver(_ index: Int) -> HandlerCall {
     if flights[index].damage != 0 || flights[index].isCall { return deliverSpecial(index) }
-    let (from, to) = (Int(flights[index].from), Int(flights[index].to))
-    let (content, due) = (Int(flights[index].content), flights[index].due)
+    let from = Int(flights[index].from)
+    let to = Int(flights[index].to)
+    let content = Int(flights[index].content)
+    let due = flights[index].due
     receive(index, to)
     waited = due < now.microseconds && nodes[to].since == now.microseconds ? now.microseconds &- due : 0
     return HandlerCall(.receive, node: to, sender: from, content: content)

@@ -1,7 +1,9 @@
 /// How a directed link behaves: its delay, and how often it loses, duplicates and reorders messages.
 struct LinkRule: Equatable, Sendable {
   var delay: Delay
-  var lossPPM = 0, duplicatePPM = 0, reorderPPM = 0
+  var lossPPM = 0
+  var duplicatePPM = 0
+  var reorderPPM = 0
 
   mutating func apply(_ change: LinkChange) {
     if let delay = change.delay { self.delay = delay }
@@ -14,7 +16,8 @@ struct LinkRule: Equatable, Sendable {
 /// The current state of a directed link.
 struct Link: Sendable {
   var rule: LinkRule
-  var isCut = false, isClogged = false
+  var isCut = false
+  var isClogged = false
   /// A quick test for cuts of single kinds. The bit `kind & 63` is set for each kind that is cut on the link,
   /// so a set bit may also stand for another kind.
   var cutKindMask: UInt64 = 0
@@ -25,7 +28,8 @@ struct Link: Sendable {
 struct PlainLink: Sendable {
   /// The shortest delay in microseconds, and the number of possible delays from it on. `count` is 0 if the
   /// link does anything else.
-  let least: Int64, count: Int64
+  let least: Int64
+  let count: Int64
   let lossPPM: Int
 
   init(_ link: Link) {
@@ -34,9 +38,15 @@ struct PlainLink: Sendable {
     let doesMore =
       link.isCut || link.isClogged || link.cutKindMask != 0 || rule.duplicatePPM > 0 || rule.reorderPPM > 0
     switch rule.delay {
-    case .constant(let delay) where !doesMore: (least, count) = (delay, 1)
-    case .uniform(let low, let high) where !doesMore: (least, count) = (low, high - low + 1)
-    default: (least, count) = (0, 0)
+    case .constant(let delay) where !doesMore:
+      least = delay
+      count = 1
+    case .uniform(let low, let high) where !doesMore:
+      least = low
+      count = high - low + 1
+    default:
+      least = 0
+      count = 0
     }
   }
   @inline(__always)
@@ -48,14 +58,16 @@ struct PlainLink: Sendable {
 
 /// A cut of one kind of message, by its index, on one directed pair of endpoints.
 private struct KindCut: Hashable, Sendable {
-  let pair: Int, kind: Int
+  let pair: Int
+  let kind: Int
 }
 
 /// A directed pair of endpoints with a clog: messages that are sent there wait.
 struct Clog: Sendable {
   let pair: Int
   /// When the clog ends, in microseconds, and the order of the event that ends it.
-  let until: Int64, order: UInt64
+  let until: Int64
+  let order: UInt64
 }
 
 /// The random numbers for one message.
@@ -91,7 +103,8 @@ struct MessageRandomness {
 /// The random numbers for all messages of a run.
 struct MessageChances: Sendable {
   /// Random numbers for the names of endpoints and of kinds of message. The key of a message combines them.
-  private let endpointSalts: UniqueBuffer<UInt64>, kindSalts: UniqueBuffer<UInt64>
+  private let endpointSalts: UniqueBuffer<UInt64>
+  private let kindSalts: UniqueBuffer<UInt64>
 
   init(setup: Setup, kinds: [String]) {
     func salt(_ stream: String) -> UInt64 {
@@ -104,7 +117,8 @@ struct MessageChances: Sendable {
 
   @inline(__always)
   func chance(of message: SentMessage) -> MessageRandomness {
-    let (from, to) = (endpointSalts[Int(message.from)], endpointSalts[Int(message.to)])
+    let from = endpointSalts[Int(message.from)]
+    let to = endpointSalts[Int(message.to)]
     let ends = from ^ (to << 32 | to >> 32)
     let place = UInt64(message.number) << 16 | UInt64(message.copy)
     return MessageRandomness(key: SplitMix64.mix(ends &+ kindSalts[message.kind] &+ place &* SplitMix64.step))

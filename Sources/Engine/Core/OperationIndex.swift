@@ -19,7 +19,10 @@ struct OperationIndex: Sendable {
     var previous: Int32 = -1
   }
   struct Acknowledgement: Sendable {
-    let number: Int, input: Value?, invoked: Instant, returned: Instant
+    let number: Int
+    let input: Value?
+    let invoked: Instant
+    let returned: Instant
     /// The latest invocation among this write and all writes to its key that were acknowledged before it.
     let latest: Instant
     /// The index of the previous acknowledgement of the same key; -1 if there is none.
@@ -27,7 +30,8 @@ struct OperationIndex: Sendable {
   }
   /// The last invoked write and the last answered read of a key; -1 if there is none.
   struct Key: Sendable {
-    var write: Int32 = -1, read: Int32 = -1
+    var write: Int32 = -1
+    var read: Int32 = -1
     /// The index of the key's last acknowledgement; -1 if there is none.
     var acknowledgement = -1
     /// When a read of the key was last answered.
@@ -41,7 +45,9 @@ struct OperationIndex: Sendable {
   private var places: [String: Int32] = [:]
   /// The numbers of the stale reads, in ascending order.
   private(set) var stale: [Int32] = []
-  private(set) var refused = 0, acknowledged = 0, finished = 0
+  private(set) var refused = 0
+  private(set) var acknowledged = 0
+  private(set) var finished = 0
 
   mutating func append(_ operation: Operation) {
     var entry = Entry(isWrite: operation.effect == .write)
@@ -74,7 +80,8 @@ struct OperationIndex: Sendable {
       }
     if state == .refused { refused += 1 }
     if state == .acknowledged { acknowledged += 1 }
-    let number = operation.number, key = Int(entries[number].key)
+    let number = operation.number
+    let key = Int(entries[number].key)
     entries[number].state = state
     guard key >= 0, state == .acknowledged, let returned = operation.returned else { return }
     if entries[number].isWrite {
@@ -104,7 +111,8 @@ struct OperationIndex: Sendable {
   }
   /// The index of a number in `stale`, or the index at which it has to be inserted.
   private func stalePlace(of number: Int) -> Int {
-    var (low, high) = (0, stale.count)
+    var low = 0
+    var high = stale.count
     while low < high {
       let middle = (low + high) / 2
       if stale[middle] < number { low = middle + 1 } else { high = middle }

@@ -20,7 +20,8 @@ struct NodeSlot: Sendable {
 
     /// Notes that the timer's queue entry has come up, and returns the timer's order.
     mutating func fire() -> UInt64 {
-      (queuedOrder, state) = (0, .fired)
+      queuedOrder = 0
+      state = .fired
       return order
     }
 
@@ -97,7 +98,8 @@ struct InFlightMessage: Sendable {
   /// Where the content of the message is, as in `SentMessage.content`.
   var content: UInt32
   var lamport: UInt32
-  var from: Int32, to: Int32
+  var from: Int32
+  var to: Int32
   var sent: Int64
   /// When the message arrives, in microseconds. While it is held or clogged: how much of its delay is left.
   var due: Int64
@@ -122,5 +124,6 @@ struct InFlightMessage: Sendable {
 struct Hold: Sendable {
   let message: UInt32
   /// When the message was last held, and for how long it had been held before, in microseconds.
-  var since: Int64, before: Int64
+  var since: Int64
+  var before: Int64
 }

@@ -146,7 +146,8 @@ extension Core {
   ///
   /// - Parameter field: returns the value of one of the system's own fields.
   func nodeRows(_ columns: Columns, field: (_ node: Int, _ field: Int) -> Value) -> [[Value]] {
-    let own = CoreTables.node.count, empty = [Value](repeating: .none, count: own + schema.nodeFields.count)
+    let own = CoreTables.node.count
+    let empty = [Value](repeating: .none, count: own + schema.nodeFields.count)
     return (0..<nodeCount).map { node in
       var row = empty
       for column in row.indices where columns.contains(column) {
@@ -195,7 +196,8 @@ extension Core {
     let nodeIDs = setup.roster.ids.prefix(nodeCount)
     return nodeIDs.flatMap { from in
       nodeIDs.filter { $0 != from }.map { to in
-        let link = self.link(from: from, to: to), way = link.delay.typical
+        let link = self.link(from: from, to: to)
+        let way = link.delay.typical
         let back = self.link(from: to, to: from).delay.typical
         return [
           name(from), name(to), .time(.microseconds(way)), .time(.microseconds(way + back)),
@@ -243,7 +245,8 @@ extension Core {
   }
 
   private func faultRows(_ columns: Columns) -> [[Value]] {
-    let text = CommandText(roster: setup.roster), hasTarget = columns.contains(CoreTables.target)
+    let text = CommandText(roster: setup.roster)
+    let hasTarget = columns.contains(CoreTables.target)
     return trace.landmarks.compactMap { index in
       let record = trace.records[Int(index)]
       guard record.kind == .command, case .fault = trace.commands[Int(record.content)] else { return nil }

@@ -36,7 +36,8 @@ struct TraceRecord: Sendable {
   @inline(__always)
   init(time: Int64, kind: Kind, detail: UInt8 = 0, content: UInt32, lamport: UInt32) {
     bits = UInt64(bitPattern: time) << 16 | UInt64(detail) << 8 | UInt64(kind.rawValue)
-    (self.content, self.lamport) = (content, lamport)
+    self.content = content
+    self.lamport = lamport
   }
   var time: Int64 { Int64(bits >> 16) }
   var detail: UInt8 { UInt8(truncatingIfNeeded: bits >> 8) }
@@ -45,7 +46,8 @@ struct TraceRecord: Sendable {
 
 /// A message as it was sent, a copy of a message, or the damaged form of one.
 struct SentMessage: Sendable {
-  let from: UInt16, to: UInt16
+  let from: UInt16
+  let to: UInt16
   private let bits: UInt16
   /// Which copy of the message this is, counted from 1; 0 for the original.
   let copy: UInt16
@@ -58,9 +60,12 @@ struct SentMessage: Sendable {
   @inline(__always)
   init(from: Int, to: Int, kind: Int, copy: UInt16, number: UInt32, content: UInt32, isCorrupt: Bool = false)
   {
-    (self.from, self.to) = (UInt16(truncatingIfNeeded: from), UInt16(truncatingIfNeeded: to))
+    self.from = UInt16(truncatingIfNeeded: from)
+    self.to = UInt16(truncatingIfNeeded: to)
     bits = UInt16(truncatingIfNeeded: kind) << 1 | (isCorrupt ? 1 : 0)
-    (self.copy, self.number, self.content) = (copy, number, content)
+    self.copy = copy
+    self.number = number
+    self.content = content
   }
   @inline(__always) var kind: Int { Int(bits >> 1) }
   var isCorrupt: Bool { bits & 1 != 0 }
@@ -91,7 +96,8 @@ struct NodeNote: Sendable {
 /// An invariant that was violated, as an index of the system's invariants, and the node that handled the
 /// event. `node` is -1 if no node did.
 struct BrokenInvariant: Sendable {
-  let invariant: Int, node: Int32
+  let invariant: Int
+  let node: Int32
 }
 
 /// Everything that happened in a run, oldest first, and the content that the records refer to. `Simulation`
@@ -127,5 +133,6 @@ struct Trace: Sendable {
 
 /// A change of the latest epoch that any node knows: from `instant` on, it is `epoch`.
 public struct EpochChange: Equatable, Sendable {
-  public let instant: Instant, epoch: Int
+  public let instant: Instant
+  public let epoch: Int
 }

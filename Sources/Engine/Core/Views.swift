@@ -9,8 +9,11 @@ extension Core {
   ///   - inspection: what the system shows of the node; nil for a client.
   ///   - timers: the running timers of the node.
   func view(of id: NodeID, _ inspection: Inspection?, _ timers: [TimerView]) -> NodeView {
-    let name = setup.roster.name(id), index = id.index, clock = clocks[index]
-    let (lamport, vector) = (Int(stamps.lamport[index]), stamps.vector(of: index))
+    let name = setup.roster.name(id)
+    let index = id.index
+    let clock = clocks[index]
+    let lamport = Int(stamps.lamport[index])
+    let vector = stamps.vector(of: index)
     guard index < nodeCount else {
       let slot = clients[index - nodeCount]
       return NodeView(
@@ -44,12 +47,15 @@ extension Core {
     of flight: InFlightMessage, _ payloads: @escaping MessagePayloads, mayStop: Bool
   ) -> MessageView {
     let hold = holds.first { $0.message == flight.message }
-    let isStill = flight.state != .flying, isReady = flight.state == .ready
+    let isStill = flight.state != .flying
+    let isReady = flight.state == .ready
     let left = isStill ? flight.due : flight.due - now.microseconds
     let end = isStill ? hold?.since ?? now.microseconds : now.microseconds
     let passed = max(0, end - flight.sent - (hold?.before ?? 0))
     let message = trace.messages[Int(flight.message)]
-    let (from, to, kind) = (Int(message.from), Int(message.to), message.kind)
+    let from = Int(message.from)
+    let to = Int(message.to)
+    let kind = message.kind
     return MessageView(
       name: MessageName(message, kinds), place: flight.shown, payloads: payloads,
       sent: Instant(microseconds: flight.sent), due: isStill ? nil : Instant(microseconds: flight.due),
@@ -82,7 +88,8 @@ extension Core {
   }
 
   private func content(of index: Int, _ payloads: MessagePayloads) -> TraceContent {
-    let record = trace.records[index], content = Int(record.content)
+    let record = trace.records[index]
+    let content = Int(record.content)
     switch record.kind {
     case .command: return .command(trace.commands[content])
     case .refusal:
@@ -99,7 +106,8 @@ extension Core {
     case .serve: return .request(operations[content].words)
     case .note: return .note(trace.notes[content].note)
     case .retry:
-      let client = operations[content].client, tries = Int(record.detail)
+      let client = operations[content].client
+      let tries = Int(record.detail)
       return .retry(
         after: node(asked: tries, by: client), waited: setup.roster.client(client)?.timeout ?? .zero,
         next: node(asked: tries + 1, by: client))

@@ -22,7 +22,10 @@ public struct Effects<N: Node>: Sendable {
   private let nodeNames: [String]
 
   init(random: Random, nodeNames: [String]) {
-    (id, clock, monotonic, self.random) = (NodeID(0), .zero, .zero, random)
+    id = NodeID(0)
+    clock = .zero
+    monotonic = .zero
+    self.random = random
     self.nodeNames = nodeNames
   }
 

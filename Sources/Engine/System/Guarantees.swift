@@ -49,9 +49,13 @@ public enum HistoryGuarantee: String, Hashable, Sendable, CaseIterable {
 
 /// The description of a recurrence, which is known without a run.
 public struct ProgressPropertySchema: Equatable, Sendable {
-  public let name: String, gap: Duration
+  public let name: String
+  public let gap: Duration
   public var promise: String { "\(name) at least every \(gap.text)" }
-  public init(name: String, gap: Duration) { (self.name, self.gap) = (name, gap) }
+  public init(name: String, gap: Duration) {
+    self.name = name
+    self.gap = gap
+  }
 }
 
 /// What a system guarantees, and under which faults.
@@ -73,10 +77,12 @@ public struct Guarantees: Equatable, Sendable {
     progressProperties: [ProgressPropertySchema] = [], survives: [FaultKind] = FaultKind.usual,
     settling: Duration = .seconds(10)
   ) {
-    (self.invariants, self.historyGuarantees, self.eventualInvariants) = (
-      invariants, historyGuarantees, eventualInvariants
-    )
-    (self.progressProperties, self.survives, self.settling) = (progressProperties, survives, settling)
+    self.invariants = invariants
+    self.historyGuarantees = historyGuarantees
+    self.eventualInvariants = eventualInvariants
+    self.progressProperties = progressProperties
+    self.survives = survives
+    self.settling = settling
   }
   /// All guarantees, one sentence each.
   public var sentences: [String] {

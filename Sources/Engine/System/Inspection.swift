@@ -11,8 +11,12 @@ public enum Tone: Sendable { case plain, strong, waiting, bad }
 
 /// One named value of a node's inspection or disk.
 public struct Field: Hashable, Sendable {
-  public let name: String, value: Value
-  package init(name: String, value: Value) { (self.name, self.value) = (name, value) }
+  public let name: String
+  public let value: Value
+  package init(name: String, value: Value) {
+    self.name = name
+    self.value = value
+  }
 }
 
 /// A type that says itself what people read of it, for parts of messages and for disks. All other types are
@@ -39,7 +43,10 @@ public struct Inspection: Equatable, Sendable {
     self.fields = fields.map { Field(name: $0.key, value: $0.value) }
   }
   init(badge: String, tone: Tone, isSpare: Bool = false, fields: [Field]) {
-    (self.badge, self.tone, self.isSpare, self.fields) = (badge, tone, isSpare, fields)
+    self.badge = badge
+    self.tone = tone
+    self.isSpare = isSpare
+    self.fields = fields
   }
   public subscript(name: String) -> Value? { fields.first { $0.name == name }?.value }
 }

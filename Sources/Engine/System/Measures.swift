@@ -49,8 +49,14 @@ public struct Series<S: System>: Sendable {
 /// The description of a series, which is known without a run.
 public struct SeriesSchema: Equatable, Sendable {
   public enum Unit: Hashable, Sendable { case perSecond, count, milliseconds }
-  public let name: String, sentence: String, unit: Unit, chart: String
+  public let name: String
+  public let sentence: String
+  public let unit: Unit
+  public let chart: String
   public init(name: String, sentence: String, unit: Unit, chart: String) {
-    (self.name, self.sentence, self.unit, self.chart) = (name, sentence, unit, chart)
+    self.name = name
+    self.sentence = sentence
+    self.unit = unit
+    self.chart = chart
   }
 }

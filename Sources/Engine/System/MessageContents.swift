@@ -51,7 +51,9 @@ struct MessageContents<S: System>: Sendable {
     case .request(let words, _):
       return Payload(words.first?.text ?? "", words.dropFirst().map { .init(nil, .text($0.text)) })
     case .reply(let reply, _):
-      let value = reply.value.named(in: roster), hasValue = value != .none, status = reply.status
+      let value = reply.value.named(in: roster)
+      let hasValue = value != .none
+      let status = reply.status
       let context = (reply.context?.words ?? []).map { Payload.Part(nil, .text($0.text)) }
       if case .ok = status { return Payload("reply", [.init(nil, hasValue ? value : .text("ok"))] + context) }
       let word = Value.text(hasValue ? "\(status.text):" : status.text)

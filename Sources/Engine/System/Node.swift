@@ -70,8 +70,12 @@ extension ClientRequest { public var contextKey: String? { nil } }
 /// The client keeps the last context of each key. It adds the words to its later requests that ask for the
 /// context of that key, whichever node gets them.
 public struct Context: Equatable, Sendable {
-  public let key: String, words: [Word]
-  public init(key: String, words: [Word]) { (self.key, self.words) = (key, words) }
+  public let key: String
+  public let words: [Word]
+  public init(key: String, words: [Word]) {
+    self.key = key
+    self.words = words
+  }
 }
 
 extension Never: ClientRequest {

@@ -19,10 +19,14 @@ public struct NodeField<N: Node>: Sendable {
 
 /// A word of at most five characters on the card of a node, and how the screen shows the node.
 public struct Badge: Sendable {
-  let text: String, tone: Tone, isSpare: Bool
+  let text: String
+  let tone: Tone
+  let isSpare: Bool
   /// - Parameter isSpare: whether the node has no part in the system as it is set.
   public init(_ text: String = "", tone: Tone = .plain, isSpare: Bool = false) {
-    (self.text, self.tone, self.isSpare) = (text, tone, isSpare)
+    self.text = text
+    self.tone = tone
+    self.isSpare = isSpare
   }
 }
 
@@ -32,7 +36,8 @@ extension Node {
   public var inspection: Inspection {
     @inline(never) @_semantics("optimize.sil.specialize.generic.never")
     get {
-      let all = Self.fields, badge = badge
+      let all = Self.fields
+      let badge = badge
       var fields: [Field] = []
       fields.reserveCapacity(all.count)
       for field in all { fields.append(Field(name: field.schema.name, value: field.value(self))) }

@@ -8,7 +8,9 @@ public indirect enum ValueType: Hashable, Sendable {
 
 /// A field that a condition can read, with its type and a sentence for `netsplit inspect`.
 public struct FieldSchema: Equatable, Sendable {
-  public let name: String, type: ValueType, sentence: String
+  public let name: String
+  public let type: ValueType
+  public let sentence: String
   /// Whether only an observer who sees all nodes can know the field. Goals can use it, but the view of a
   /// single node never shows it.
   public let needsGlobalView: Bool
@@ -17,7 +19,10 @@ public struct FieldSchema: Equatable, Sendable {
   public init(
     _ name: String, _ type: ValueType, _ sentence: String, god: Bool = false, believes belief: Belief? = nil
   ) {
-    (self.name, self.type, self.sentence, needsGlobalView) = (name, type, sentence, god)
+    self.name = name
+    self.type = type
+    self.sentence = sentence
+    needsGlobalView = god
     self.belief = belief
   }
 }
@@ -32,28 +37,38 @@ public enum Belief: Equatable, Sendable {
 
 /// A table that a condition can read. `World.rows(of:)` returns the values of a row in the order of `fields`.
 public struct TableSchema: Equatable, Sendable {
-  public let name: String, sentence: String, fields: [FieldSchema]
+  public let name: String
+  public let sentence: String
+  public let fields: [FieldSchema]
   public init(_ name: String, _ sentence: String, _ fields: [FieldSchema]) {
-    (self.name, self.sentence, self.fields) = (name, sentence, fields)
+    self.name = name
+    self.sentence = sentence
+    self.fields = fields
   }
   public func index(of field: String) -> Int? { fields.firstIndex { $0.name == field } }
 }
 
 /// The syntax of a request for the command `op`, such as `write KEY VALUE`.
 public struct Usage: Equatable, Sendable {
-  public let kind: String, arguments: [String], sentence: String
+  public let kind: String
+  public let arguments: [String]
+  public let sentence: String
   /// Whether a healthy system may refuse every such request, as a bank refuses to pay from an empty account.
   public let mayBeRefused: Bool
   public init(_ kind: String, _ arguments: [String] = [], _ sentence: String, mayBeRefused: Bool = false) {
     self.mayBeRefused = mayBeRefused
-    (self.kind, self.arguments, self.sentence) = (kind, arguments, sentence)
+    self.kind = kind
+    self.arguments = arguments
+    self.sentence = sentence
   }
   public var text: String { ([kind] + arguments).joined(separator: " ") }
 }
 
 /// A parameter of a system, as the settings and the command `set` show it.
 public struct ParameterSchema: Equatable, Sendable {
-  public let name: String, type: ValueType, sentence: String
+  public let name: String
+  public let type: ValueType
+  public let sentence: String
   /// The values that `set` accepts, in words: `100ms to 10s`.
   public let range: String
   public let value: Value
@@ -65,8 +80,13 @@ public struct ParameterSchema: Equatable, Sendable {
     name: String, type: ValueType, sentence: String, range: String, value: Value,
     limits: ClosedRange<Int64>? = nil, isNodeCount: Bool = false
   ) {
-    (self.name, self.type, self.sentence, self.range, self.value) = (name, type, sentence, range, value)
-    (self.limits, self.isNodeCount) = (limits, isNodeCount)
+    self.name = name
+    self.type = type
+    self.sentence = sentence
+    self.range = range
+    self.value = value
+    self.limits = limits
+    self.isNodeCount = isNodeCount
   }
   package func isInRange(_ value: Value) -> Bool {
     switch value {
@@ -96,7 +116,8 @@ public final class Schema: Sendable {
   public let tables: [TableSchema]
   public let series: [SeriesSchema]
   /// Whether the system defines damaged messages, and torn writes.
-  public let hasDamage: Bool, hasTornWrite: Bool
+  public let hasDamage: Bool
+  public let hasTornWrite: Bool
   public let guarantees: Guarantees
   /// Whether a key holds only its last write. If not, it holds the list of all its writes.
   public let keepsOnlyLastWrite: Bool
@@ -118,10 +139,11 @@ public final class Schema: Sendable {
     self.globals = globals
     self.tables = tables
     self.series = series
-    (self.hasDamage, self.hasTornWrite) = (hasDamage, hasTornWrite)
-    (self.guarantees, self.keepsOnlyLastWrite, self.hasOrderedReads) = (
-      guarantees, keepsOnlyLastWrite, hasOrderedReads
-    )
+    self.hasDamage = hasDamage
+    self.hasTornWrite = hasTornWrite
+    self.guarantees = guarantees
+    self.keepsOnlyLastWrite = keepsOnlyLastWrite
+    self.hasOrderedReads = hasOrderedReads
   }
   /// All kinds of message in a run: those between nodes, one for each kind of request, and `reply`.
   public var allMessageKinds: [String] { messageKinds + requests.map(\.kind) + ["reply"] }
@@ -136,7 +158,8 @@ public struct SystemDescription: Equatable, Sendable {
   public let name: String
   /// The version of the system's behaviour. It is raised when the same commands no longer give the same run.
   public let version: Int
-  public let title: String, summary: String
+  public let title: String
+  public let summary: String
   public let sources: [String]
   /// One sentence on what the model leaves out.
   public let leftOut: String
@@ -164,11 +187,20 @@ public struct SystemDescription: Equatable, Sendable {
     leader: String? = nil, strip: String? = nil, conserved: String? = nil, firstVoter: Int? = nil,
     replicaCount: Int? = nil
   ) {
-    (self.name, self.version, self.title, self.summary) = (name, version, title, summary)
-    (self.sources, self.leftOut, self.shape) = (sources, leftOut, shape)
+    self.name = name
+    self.version = version
+    self.title = title
+    self.summary = summary
+    self.sources = sources
+    self.leftOut = leftOut
+    self.shape = shape
     self.examples = examples
-    (self.nodes, self.clients, self.epoch) = (nodes, clients, epoch)
-    (self.leader, self.strip, self.conserved) = (leader, strip, conserved)
+    self.nodes = nodes
+    self.clients = clients
+    self.epoch = epoch
+    self.leader = leader
+    self.strip = strip
+    self.conserved = conserved
     self.firstVoter = firstVoter
     self.replicaCount = replicaCount
   }

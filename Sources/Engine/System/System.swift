@@ -139,7 +139,10 @@ public struct ProgressProperty<N: Node>: Sendable {
 
 /// A parameter of a system that people can change.
 public struct Parameter<S: System>: Sendable {
-  public let name: String, type: ValueType, sentence: String, range: String
+  public let name: String
+  public let type: ValueType
+  public let sentence: String
+  public let range: String
   package let read: @Sendable (S) -> Value
   /// Sets the parameter. Returns false if the value has the wrong type or is out of range.
   package let write: @Sendable (inout S, Value) -> Bool

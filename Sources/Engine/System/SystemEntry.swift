@@ -9,7 +9,8 @@ public struct SystemEntry: Sendable {
     self.init(schema: Schema.of(type)) { Simulation(S(), setup: $0) }
   }
   public init(schema: Schema, make: @escaping @Sendable (Setup) -> any World) {
-    (self.schema, self.make) = (schema, make)
+    self.schema = schema
+    self.make = make
   }
   public var name: String { schema.description.name }
 }
@@ -39,7 +40,8 @@ public struct Catalog: Sendable {
 
 /// The error for a name that no system in the catalog has.
 public struct UnknownSystem: Error, Hashable, Sendable, CustomStringConvertible {
-  public let name: String, known: [String]
+  public let name: String
+  public let known: [String]
   public var description: String {
     "no system \(quotedForMessage(name))\(didYouMean(name, among: known)) "
       + "(systems: \(known.joined(separator: ", ")))"
@@ -54,7 +56,8 @@ extension Schema {
   public static func of<S: System>(_ type: S.Type) -> Schema {
     let defaults = S()
     let parameters = S.parameters.map { $0.schema(of: defaults) }
-    let requests = S.Process.Request.usages, fields = S.Process.fields.map(\.schema)
+    let requests = S.Process.Request.usages
+    let fields = S.Process.fields.map(\.schema)
     return Schema(
       description: S.description, parameters: parameters, requests: requests,
       messageKinds: S.Process.Message.kinds, timers: S.Process.Timer.kinds, nodeFields: fields,

@@ -11,7 +11,10 @@ public enum Command: Hashable, Sendable {
 public struct Word: Hashable, Sendable {
   public let text: String
   public let isQuoted: Bool
-  public init(_ text: String, quoted: Bool = false) { (self.text, isQuoted) = (text, quoted) }
+  public init(_ text: String, quoted: Bool = false) {
+    self.text = text
+    isQuoted = quoted
+  }
 }
 
 /// A fault, or a command that ends or repairs one.
@@ -87,21 +90,27 @@ public struct LinkChange: Hashable, Sendable {
   public var duplicatePPM: Int?
   public var reorderPPM: Int?
   public init(delay: Delay? = nil, lossPPM: Int? = nil, duplicatePPM: Int? = nil, reorderPPM: Int? = nil) {
-    (self.delay, self.lossPPM, self.duplicatePPM, self.reorderPPM) = (
-      delay, lossPPM, duplicatePPM, reorderPPM
-    )
+    self.delay = delay
+    self.lossPPM = lossPPM
+    self.duplicatePPM = duplicatePPM
+    self.reorderPPM = reorderPPM
   }
 }
 
 /// The name of a message in a run: `n1>user reply#1` is the first reply that n1 sent to user.
 public struct MessageName: Hashable, Sendable {
-  public var from: NodeID, to: NodeID
+  public var from: NodeID
+  public var to: NodeID
   public var kind: String
   public var number: Int
   /// Which copy of the message this is, counted from 1; nil for the original.
   public var copy: Int?
   public init(from: NodeID, to: NodeID, kind: String, number: Int, copy: Int? = nil) {
-    (self.from, self.to, self.kind, self.number, self.copy) = (from, to, kind, number, copy)
+    self.from = from
+    self.to = to
+    self.kind = kind
+    self.number = number
+    self.copy = copy
   }
   /// The kind and number without the link, such as `reply#1`. Each link counts the messages of each kind.
   public var numbered: String { "\(kind)#\(number)" }

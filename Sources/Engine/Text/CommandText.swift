@@ -13,12 +13,15 @@ public struct CommandText: Sendable {
   private let groups: [String: [NodeID]]
 
   public init(roster: Roster, schema: Schema? = nil) {
-    (self.roster, self.schema, names) = (roster, schema, roster.names)
+    self.roster = roster
+    self.schema = schema
+    names = roster.names
     var ids: [String: NodeID] = [:]
     for (index, name) in names.enumerated() where ids[name] == nil { ids[name] = NodeID(index) }
     var groups: [String: [NodeID]] = [:]
     for group in roster.groups { groups[group.name] = group.members.compactMap { ids[$0] } }
-    (self.ids, self.groups) = (ids, groups)
+    self.ids = ids
+    self.groups = groups
   }
 
   /// The names of all commands.

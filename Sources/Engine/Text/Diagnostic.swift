@@ -1,10 +1,13 @@
 /// An error in a text, with its place: `line:column: message`. The message says what was found and expected.
 public struct Diagnostic: Error, Equatable, Sendable, CustomStringConvertible {
   /// The place of the error, counted from 1. Columns count characters.
-  public var line: Int, column: Int
+  public var line: Int
+  public var column: Int
   public var message: String
   public init(line: Int, column: Int, _ message: String) {
-    (self.line, self.column, self.message) = (line, column, message)
+    self.line = line
+    self.column = column
+    self.message = message
   }
   public var description: String { "\(line):\(column): \(message)" }
 }
@@ -29,7 +32,8 @@ public func didYouMean(_ word: String, among known: [String]) -> String {
 /// The number of edits between two words. An edit inserts, deletes or replaces a character, or swaps two
 /// neighbours. The result is 64 if the words differ and one has more than 64 scalars.
 func editDistance(_ a: String, _ b: String) -> Int {
-  let a = Array(a.unicodeScalars), b = Array(b.unicodeScalars)
+  let a = Array(a.unicodeScalars)
+  let b = Array(b.unicodeScalars)
   guard a.count <= 64, b.count <= 64 else { return a == b ? 0 : 64 }
   var beforeLast: [Int] = []
   var last = Array(0...b.count)
@@ -40,7 +44,8 @@ func editDistance(_ a: String, _ b: String) -> Int {
       if i > 0, j > 0, x == b[j - 1], a[i - 1] == y { best = min(best, beforeLast[j - 1] + 1) }
       row.append(best)
     }
-    (beforeLast, last) = (last, row)
+    beforeLast = last
+    last = row
   }
   return last[b.count]
 }

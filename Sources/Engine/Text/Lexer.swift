@@ -38,7 +38,10 @@ struct Lexer {
   ///
   /// - Throws: `Diagnostic` for a forbidden character, a quoted text without its end, or a line over 64 KiB.
   init(_ text: String, line: Int, column: Int) throws(Diagnostic) {
-    (self.line, self.column, end, rest) = (line, column, column, text[...])
+    self.line = line
+    self.column = column
+    end = column
+    rest = text[...]
     let bytes = text.utf8.count
     guard bytes <= Lexer.longestLine else {
       throw Diagnostic(
@@ -67,7 +70,8 @@ struct Lexer {
   }
 
   private mutating func readBare() throws(Diagnostic) {
-    let start = column, from = rest.startIndex
+    let start = column
+    let from = rest.startIndex
     while let next = rest.first, !" \t|".contains(next) {
       if next == "#", !isNumberSign(after: rest.base[from..<rest.startIndex]) { break }
       guard next != "\"" else {

@@ -15,7 +15,8 @@ struct WrittenNumber {
   let unit: Substring
   private let whole: UInt64
   /// The digits after the decimal point, without zeros at the end; and the divisor of a fraction.
-  private let fraction: Substring, divisor: UInt64
+  private let fraction: Substring
+  private let divisor: UInt64
 
   init(_ text: some StringProtocol) throws(QuantityError) {
     let text = Substring(text)
@@ -30,7 +31,9 @@ struct WrittenNumber {
       guard !second.isEmpty else { throw .malformed }
       rest = rest[second.endIndex...]
     }
-    (self.form, unit, digits) = (form, rest, text[..<rest.startIndex])
+    self.form = form
+    unit = rest
+    digits = text[..<rest.startIndex]
     guard digits.utf8.count <= WrittenNumber.longest else {
       throw form == .decimal && first.utf8.count <= 16 ? .tooFine : .tooBig
     }

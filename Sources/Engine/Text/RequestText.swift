@@ -1,7 +1,8 @@
 /// Reads the commands `op` and `set`, with the requests and parameters of the system.
 extension CommandText {
   /// The maximum number of words in a request, and of characters in one word.
-  static let mostWords = 64, longestWord = 1_000
+  static let mostWords = 64
+  static let longestWord = 1_000
 
   func call(_ reader: inout TokenReader) throws(Diagnostic) -> Command {
     let id = try node(&reader)

@@ -26,7 +26,9 @@ public struct TokenReader: Sendable {
   ) throws(Diagnostic) {
     continuations = isUnfinished ? [] : nil
     let lexer = try Lexer(text, line: line, column: column)
-    (self.line, tokens, endColumn) = (line, lexer.tokens, lexer.end)
+    self.line = line
+    tokens = lexer.tokens
+    endColumn = lexer.end
   }
 
   public var isAtEnd: Bool { next == tokens.count }
@@ -88,7 +90,8 @@ public struct TokenReader: Sendable {
   /// Splits the next token in two if it is like `reply#1`: the part before the `#`, and the part after it.
   mutating func splitNumber() {
     guard let token = peek, token.kind == .bare, let sign = token.text.firstIndex(of: "#") else { return }
-    let name = token.text[..<sign], number = token.text[sign...].dropFirst()
+    let name = token.text[..<sign]
+    let number = token.text[sign...].dropFirst()
     let column = token.column + name.count + 1
     tokens.replaceSubrange(
       next...next,

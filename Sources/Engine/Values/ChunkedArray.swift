@@ -28,7 +28,8 @@ struct ChunkedArray<Element: Sendable>: Sendable {
       return leaf >= grouped ? leaves[leaf &- grouped][index & (Self.leafSize - 1)] : early(index)
     }
     set {
-      let (leaf, offset) = (index >> Self.leafBits, index & (Self.leafSize - 1))
+      let leaf = index >> Self.leafBits
+      let offset = index & (Self.leafSize - 1)
       if leaf >= grouped + leaves.count {
         tail.makeUnique()
         tail[offset] = newValue

@@ -3,7 +3,10 @@ public struct Position: Hashable, Comparable, Sendable {
   public var instant: Instant
   /// The number of events; nil stands for all events of the instant.
   public var events: Int?
-  public init(_ instant: Instant, events: Int? = nil) { (self.instant, self.events) = (instant, events) }
+  public init(_ instant: Instant, events: Int? = nil) {
+    self.instant = instant
+    self.events = events
+  }
   public static let start = Position(.zero, events: 0)
   public static func < (a: Position, b: Position) -> Bool {
     (a.instant.microseconds, a.events ?? .max) < (b.instant.microseconds, b.events ?? .max)
@@ -20,6 +23,7 @@ public struct Timed<Content: Equatable & Sendable>: Equatable, Sendable {
   public var position: Position
   public var content: Content
   public init(_ position: Position, _ content: Content) {
-    (self.position, self.content) = (position, content)
+    self.position = position
+    self.content = content
   }
 }

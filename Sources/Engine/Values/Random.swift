@@ -2,7 +2,10 @@
 ///
 /// Source: Blackman & Vigna, "Scrambled Linear Pseudorandom Number Generators" (ACM TOMS 2021).
 public struct Random: RandomSource, Equatable, Sendable {
-  private var a: UInt64, b: UInt64, c: UInt64, d: UInt64
+  private var a: UInt64
+  private var b: UInt64
+  private var c: UInt64
+  private var d: UInt64
 
   public init(state: (UInt64, UInt64, UInt64, UInt64)) { (a, b, c, d) = state }
 

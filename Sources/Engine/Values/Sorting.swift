@@ -14,7 +14,8 @@ extension Array {
   /// elements after the first match must match too.
   @inlinable
   package func partition(where meets: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
+    var low = 0
+    var high = count
     while low < high {
       let middle = (low + high) / 2
       if meets(self[middle]) { high = middle } else { low = middle + 1 }

@@ -31,12 +31,15 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
 
   init(capacity: Int) {
     memory = Memory(capacity: Swift.max(1, capacity))
-    (base, end, self.capacity) = (memory.base, memory.count, memory.capacity)
+    base = memory.base
+    end = memory.count
+    self.capacity = memory.capacity
   }
   init(repeating element: Element, count: Int) {
     self.init(capacity: count)
     base.initialize(repeating: element, count: count)
-    (self.count, end.pointee) = (count, count)
+    self.count = count
+    end.pointee = count
   }
   init(_ elements: some Collection<Element>) {
     self.init(capacity: elements.count)
@@ -133,7 +136,9 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   }
   private mutating func adopt(_ fresh: Memory) {
     memory = fresh
-    (base, end, capacity) = (fresh.base, fresh.count, fresh.capacity)
+    base = fresh.base
+    end = fresh.count
+    capacity = fresh.capacity
   }
 
   /// Checks in debug builds that no copy shares the memory. Otherwise a change would change the copy as well.
@@ -150,7 +155,8 @@ extension UniqueBuffer where Element == UInt32 {
   mutating func raise(from place: Int, to other: UniqueBuffer, from start: Int, count: Int) {
     assertUnique()
     precondition(place + count <= self.count && start + count <= other.count, "no elements there")
-    let (own, its) = (base + place, other.base + start)
+    let own = base + place
+    let its = other.base + start
     for index in 0..<count where its[index] > own[index] { own[index] = its[index] }
   }
 }

@@ -36,7 +36,8 @@ package struct Causality: Sendable {
   package func cones(of index: Int) -> Cones {
     var cones = Cones()
     guard let place = events.firstIndex(where: { $0.index == index }) else { return cones }
-    var nodes: Set<NodeID> = [], messages: Set<MessageName> = []
+    var nodes: Set<NodeID> = []
+    var messages: Set<MessageName> = []
     func follow(_ event: TraceEvent, _ end: TraceView.Kind) {
       if let node = event.node { nodes.insert(node) }
       if event.kind == end, let message = event.message { messages.insert(message.original) }
@@ -50,7 +51,8 @@ package struct Causality: Sendable {
       cones.past.insert(event.index)
       follow(event, .receive)
     }
-    (nodes, messages) = ([], [])
+    nodes = []
+    messages = []
     follow(events[place], .send)
     for event in events[(place + 1)...] where isReached(event, by: .receive) {
       cones.future.insert(event.index)

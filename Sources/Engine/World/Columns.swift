@@ -5,7 +5,8 @@ public struct Columns: Hashable, Sendable {
   /// The last bit stands for all columns from the 64th on.
   private var bits: UInt64
 
-  public static let none = Columns(bits: 0), all = Columns(bits: .max)
+  public static let none = Columns(bits: 0)
+  public static let all = Columns(bits: .max)
 
   public func contains(_ column: Int) -> Bool { bits & Self.bit(of: column) != 0 }
   public mutating func insert(_ column: Int) { bits |= Self.bit(of: column) }

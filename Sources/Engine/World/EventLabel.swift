@@ -4,7 +4,10 @@ package struct EventName: Hashable, Sendable {
   package let node: String
   /// The number of the event, counted from 1.
   package let number: Int
-  package init(_ node: String, _ number: Int) { (self.node, self.number) = (node, number) }
+  package init(_ node: String, _ number: Int) {
+    self.node = node
+    self.number = number
+  }
 
   package init(_ reader: inout TokenReader) throws(Diagnostic) {
     reader.offer(.endpoint)
@@ -16,10 +19,13 @@ package struct EventName: Hashable, Sendable {
 
 /// What somebody claims about the causal order of two events: `n1 3 n2 5 before`.
 package struct EventLabel: Hashable, Sendable {
-  package let first: EventName, second: EventName
+  package let first: EventName
+  package let second: EventName
   package let order: CausalOrder
   package init(_ first: EventName, _ second: EventName, _ order: CausalOrder) {
-    (self.first, self.second, self.order) = (first, second, order)
+    self.first = first
+    self.second = second
+    self.order = order
   }
 
   package init(_ reader: inout TokenReader) throws(Diagnostic) {

@@ -45,7 +45,8 @@ extension GlobalSnapshot {
     package fileprivate(set) var effectWithoutCause: MessageName?
     /// The conserved quantity on the nodes, and in messages that were sent and not yet received. Both are 0
     /// if the system has none.
-    package fileprivate(set) var held = 0, moving = 0
+    package fileprivate(set) var held = 0
+    package fileprivate(set) var moving = 0
     package var isConsistent: Bool { effectWithoutCause == nil }
     package var total: Int { held + moving }
     /// When the first node did something after its place; nil if none has.
@@ -77,12 +78,15 @@ private struct SnapshotReader {
   /// The clients that have heard of something after the line. They have no place in a snapshot, but influence
   /// can pass through them.
   private var informed: Set<NodeID> = []
-  private var sentBefore: Set<MessageName> = [], sentAfter: Set<MessageName> = []
+  private var sentBefore: Set<MessageName> = []
+  private var sentAfter: Set<MessageName> = []
   private var result = GlobalSnapshot.Content()
 
   init(_ world: any World, last: [Int]) {
-    (self.world, self.last) = (world, last)
-    (counts, times) = (last.map { _ in 0 }, last.map { _ in nil })
+    self.world = world
+    self.last = last
+    counts = last.map { _ in 0 }
+    times = last.map { _ in nil }
     guard let name = world.schema.description.conserved else { return }
     // From what the nodes hold now, all later messages are taken back.
     for node in last.indices {

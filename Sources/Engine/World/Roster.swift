@@ -16,7 +16,10 @@ public struct Client: Equatable, Sendable {
   /// The maximum number of attempts. Each attempt asks the next node.
   public var tries: Int
   public init(name: String, near: String, timeout: Duration = .seconds(1), tries: Int = 1) {
-    (self.name, self.near, self.timeout, self.tries) = (name, near, timeout, tries)
+    self.name = name
+    self.near = near
+    self.timeout = timeout
+    self.tries = tries
   }
 }
 
@@ -27,7 +30,9 @@ public struct Group: Equatable, Sendable {
   public var name: String
   public var members: [String]
   public init(kind: Kind, name: String, members: [String]) {
-    (self.kind, self.name, self.members) = (kind, name, members)
+    self.kind = kind
+    self.name = name
+    self.members = members
   }
 }
 
@@ -37,7 +42,9 @@ public struct Roster: Equatable, Sendable {
   public var clients: [Client]
   public var groups: [Group]
   public init(nodes: [String], clients: [Client] = [], groups: [Group] = []) {
-    (self.nodes, self.clients, self.groups) = (nodes, clients, groups)
+    self.nodes = nodes
+    self.clients = clients
+    self.groups = groups
   }
   /// The number of endpoints: nodes and clients.
   public var count: Int { nodes.count + clients.count }
@@ -63,5 +70,8 @@ public struct Roster: Equatable, Sendable {
 public struct Setup: Equatable, Sendable {
   public var seed: UInt64
   public var roster: Roster
-  public init(seed: UInt64, roster: Roster) { (self.seed, self.roster) = (seed, roster) }
+  public init(seed: UInt64, roster: Roster) {
+    self.seed = seed
+    self.roster = roster
+  }
 }

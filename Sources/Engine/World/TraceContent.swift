@@ -43,11 +43,19 @@ public enum LossReason: UInt8, Hashable, Sendable, CaseIterable {
 /// `heartbeat epoch=2`, is the same in all files.
 public struct Payload: Equatable, Sendable, CustomStringConvertible {
   public struct Part: Equatable, Sendable {
-    public let label: String?, value: Value
-    public init(_ label: String?, _ value: Value) { (self.label, self.value) = (label, value) }
+    public let label: String?
+    public let value: Value
+    public init(_ label: String?, _ value: Value) {
+      self.label = label
+      self.value = value
+    }
   }
-  public let name: String, parts: [Part]
-  public init(_ name: String, _ parts: [Part] = []) { (self.name, self.parts) = (name, parts) }
+  public let name: String
+  public let parts: [Part]
+  public init(_ name: String, _ parts: [Part] = []) {
+    self.name = name
+    self.parts = parts
+  }
 
   public var description: String { text { $0.description } }
 

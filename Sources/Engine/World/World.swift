@@ -132,21 +132,26 @@ public enum Condition: String, Sendable { case up, frozen, down }
 
 /// The current state of a node or client.
 public struct NodeView: Sendable {
-  public let id: NodeID, name: String, isClient: Bool
+  public let id: NodeID
+  public let name: String
+  public let isClient: Bool
   public let condition: Condition
   /// When the current condition began.
   public let since: Instant
   /// How many times slower than usual the node is; 1 if it is not slowed down.
   public let slowness: Int
   /// The time on its own clock, how far this is ahead of true time, and how fast its crystal drifts.
-  public let clock: Instant, clockError: Duration, driftPPM: Int
+  public let clock: Instant
+  public let clockError: Duration
+  public let driftPPM: Int
   /// How many microseconds its node adds to the clock in each second, in addition to the drift.
   public let slewRatePPM: Int
   /// What the system shows of the node; nil for a client. If the node is down, this is its state before the
   /// crash.
   public let inspection: Inspection?
   public let timers: [TimerView]
-  public let lamport: Int, vector: [Int]
+  public let lamport: Int
+  public let vector: [Int]
   /// The number of messages, timers and requests that wait until the node has time for them.
   public let waiting: Int
   /// How the node crashed; nil if it is not down.
@@ -156,11 +161,21 @@ public struct NodeView: Sendable {
     clock: Instant, clockError: Duration, driftPPM: Int, inspection: Inspection?, timers: [TimerView],
     lamport: Int, vector: [Int], waiting: Int, crash: CrashKind? = nil, slewRatePPM: Int = 0
   ) {
-    (self.id, self.name, self.isClient) = (id, name, isClient)
-    (self.condition, self.since, self.slowness) = (condition, since, slowness)
-    (self.clock, self.clockError, self.driftPPM) = (clock, clockError, driftPPM)
-    (self.inspection, self.timers) = (inspection, timers)
-    (self.lamport, self.vector, self.waiting, self.crash) = (lamport, vector, waiting, crash)
+    self.id = id
+    self.name = name
+    self.isClient = isClient
+    self.condition = condition
+    self.since = since
+    self.slowness = slowness
+    self.clock = clock
+    self.clockError = clockError
+    self.driftPPM = driftPPM
+    self.inspection = inspection
+    self.timers = timers
+    self.lamport = lamport
+    self.vector = vector
+    self.waiting = waiting
+    self.crash = crash
     self.slewRatePPM = slewRatePPM
   }
 }
@@ -170,9 +185,13 @@ public struct TimerView: Sendable {
   public let name: String
   /// What tells it apart from other timers with the same name; empty if there can be only one.
   public let about: String
-  public let set: Instant, due: Instant
+  public let set: Instant
+  public let due: Instant
   public init(name: String, about: String = "", set: Instant, due: Instant) {
-    (self.name, self.about, self.set, self.due) = (name, about, set, due)
+    self.name = name
+    self.about = about
+    self.set = set
+    self.due = due
   }
 }
 
@@ -193,7 +212,8 @@ public struct MessageView: Sendable {
   public let due: Instant?
   /// How much of its way the message has done, from 0 to 1. Use it only for drawing.
   public let progress: Double
-  public let isRequest: Bool, isReply: Bool
+  public let isRequest: Bool
+  public let isReply: Bool
   /// Whether a cut or a partition stops messages on the link now, so that this one will be lost on arrival.
   public let willBeBlocked: Bool
   /// Whether the message waits at the sending end of its link because of a clog.
@@ -211,10 +231,19 @@ public struct MessageView: Sendable {
     isClogged: Bool = false, isCorrupt: Bool = false, isReady: Bool = false,
     passedOver: Int = 0
   ) {
-    (self.name, self.place, self.payloads, self.sent, self.due) = (name, place, payloads, sent, due)
-    (self.progress, self.isRequest, self.isReply) = (progress, isRequest, isReply)
-    (self.willBeBlocked, self.isClogged, self.isCorrupt) = (willBeBlocked, isClogged, isCorrupt)
-    (self.isReady, self.passedOver) = (isReady, passedOver)
+    self.name = name
+    self.place = place
+    self.payloads = payloads
+    self.sent = sent
+    self.due = due
+    self.progress = progress
+    self.isRequest = isRequest
+    self.isReply = isReply
+    self.willBeBlocked = willBeBlocked
+    self.isClogged = isClogged
+    self.isCorrupt = isCorrupt
+    self.isReady = isReady
+    self.passedOver = passedOver
   }
 }
 
@@ -223,9 +252,12 @@ public struct LinkView: Sendable {
   public let delay: Delay
   /// The delay of the link in the scenario.
   public let usual: Delay
-  public let lossPPM: Int, duplicatePPM: Int, reorderPPM: Int
+  public let lossPPM: Int
+  public let duplicatePPM: Int
+  public let reorderPPM: Int
   /// Whether a `cut` command has cut the link, and whether a partition stops it.
-  public let isCut: Bool, isParted: Bool
+  public let isCut: Bool
+  public let isParted: Bool
   /// The kinds of message that a `cut` command stops on the link.
   public let cutKinds: [String]
   /// When the clog of the link ends; nil if there is none.
@@ -236,10 +268,16 @@ public struct LinkView: Sendable {
     delay: Delay, usual: Delay? = nil, lossPPM: Int, duplicatePPM: Int, reorderPPM: Int, isCut: Bool,
     cutKinds: [String] = [], cloggedUntil: Instant? = nil, isParted: Bool, isChanged: Bool
   ) {
-    (self.delay, self.usual, self.lossPPM) = (delay, usual ?? delay, lossPPM)
-    (self.duplicatePPM, self.reorderPPM) = (duplicatePPM, reorderPPM)
-    (self.isCut, self.isParted, self.isChanged) = (isCut, isParted, isChanged)
-    (self.cutKinds, self.cloggedUntil) = (cutKinds, cloggedUntil)
+    self.delay = delay
+    self.usual = usual ?? delay
+    self.lossPPM = lossPPM
+    self.duplicatePPM = duplicatePPM
+    self.reorderPPM = reorderPPM
+    self.isCut = isCut
+    self.isParted = isParted
+    self.isChanged = isChanged
+    self.cutKinds = cutKinds
+    self.cloggedUntil = cloggedUntil
   }
 }
 
@@ -253,7 +291,9 @@ public struct TraceView: Equatable, Sendable {
   /// The nodes and clients of the run, for their names.
   public let roster: Roster
   public init(_ event: TraceEvent, _ content: TraceContent, roster: Roster) {
-    (self.event, self.content, self.roster) = (event, content, roster)
+    self.event = event
+    self.content = content
+    self.roster = roster
   }
   public var index: Int { event.index }
   public var time: Instant { event.time }
@@ -280,17 +320,25 @@ public struct TraceView: Equatable, Sendable {
 
 /// One record of the trace without its content. It is far cheaper, and enough for pictures of many records.
 public struct TraceEvent: Equatable, Sendable {
-  public let index: Int, time: Instant, kind: TraceView.Kind
+  public let index: Int
+  public let time: Instant
+  public let kind: TraceView.Kind
   /// The node or client of the event, and the other end if the event is about a message.
-  public let node: NodeID?, other: NodeID?
+  public let node: NodeID?
+  public let other: NodeID?
   public let message: MessageName?
   public let lamport: Int
   public init(
     index: Int, time: Instant, kind: TraceView.Kind, node: NodeID?, other: NodeID?, message: MessageName?,
     lamport: Int
   ) {
-    (self.index, self.time, self.kind) = (index, time, kind)
-    (self.node, self.other, self.message, self.lamport) = (node, other, message, lamport)
+    self.index = index
+    self.time = time
+    self.kind = kind
+    self.node = node
+    self.other = other
+    self.message = message
+    self.lamport = lamport
   }
   /// A node knows of its own events, but not of what never reached it.
   package func isKnown(to id: NodeID) -> Bool {
@@ -328,9 +376,13 @@ public struct Operation: Equatable, Sendable {
     }
   }
   public enum Effect: Sendable { case read, write, none }
-  public let number: Int, client: NodeID, words: [Word]
-  public let kind: String, effect: Effect
-  public let key: String?, input: Value?
+  public let number: Int
+  public let client: NodeID
+  public let words: [Word]
+  public let kind: String
+  public let effect: Effect
+  public let key: String?
+  public let input: Value?
   public let invoked: Instant
   /// The length of the trace when the operation began and when it ended. It orders what happened at the same
   /// instant.
@@ -347,10 +399,20 @@ public struct Operation: Equatable, Sendable {
     invoked: Instant, node: NodeID, returned: Instant? = nil, status: Status = .pending,
     output: Value? = nil, attempts: Int = 1, begun: Int = 0, ended: Int? = nil
   ) {
-    (self.number, self.client, self.words) = (number, client, words)
-    (self.kind, self.effect, self.key, self.input) = (kind, effect, key, input)
-    (self.invoked, self.node, self.returned) = (invoked, node, returned)
-    (self.status, self.output, self.attempts) = (status, output, attempts)
-    (self.begun, self.ended) = (begun, ended)
+    self.number = number
+    self.client = client
+    self.words = words
+    self.kind = kind
+    self.effect = effect
+    self.key = key
+    self.input = input
+    self.invoked = invoked
+    self.node = node
+    self.returned = returned
+    self.status = status
+    self.output = output
+    self.attempts = attempts
+    self.begun = begun
+    self.ended = ended
   }
 }

@@ -13,7 +13,8 @@ package enum FinalReview {
   package static func questions(
     of lessons: [Lesson], after progress: Progress
   ) -> [(lesson: Lesson, question: Question)] {
-    var ranked: [(rank: [Int], lesson: Lesson, question: Question)] = [], turns: [[Int]: Int] = [:]
+    var ranked: [(rank: [Int], lesson: Lesson, question: Question)] = []
+    var turns: [[Int]: Int] = [:]
     for lesson in lessons {
       let answers = progress.answers.filter { $0.lesson == lesson.header.id }
       for question in lesson.questions where lesson.check(question.id) != nil {
@@ -25,7 +26,8 @@ package enum FinalReview {
           ? words.contains(where: lesson.scenario.roster.names.contains)
           : lesson.header.id == lastLesson && urgency > 1
         if isUnfit { urgency = unasked + 1 }
-        let group = [urgency, lesson.header.chapter], turn = turns[group, default: 0]
+        let group = [urgency, lesson.header.chapter]
+        let turn = turns[group, default: 0]
         turns[group] = turn + 1
         ranked.append(([urgency, turn, ranked.count], lesson, question))
       }

@@ -18,8 +18,10 @@ package struct LessonPlaces: Sendable {
     folder: String? = nil, environment: [String: String], workingFolder: String, executable: String? = nil,
     hasBuiltIn: Bool = false
   ) {
-    (self.folder, self.environment) = (folder, environment)
-    (self.workingFolder, self.executable) = (workingFolder, executable)
+    self.folder = folder
+    self.environment = environment
+    self.workingFolder = workingFolder
+    self.executable = executable
     self.hasBuiltIn = hasBuiltIn
   }
 
@@ -72,7 +74,8 @@ package struct LessonPlaces: Sendable {
 /// The shelf reads only the front matter of each file. `lesson(_:)` reads a whole lesson.
 package struct LessonShelf: Sendable {
   package struct Translation: Equatable, Sendable {
-    package let lang: String, path: String
+    package let lang: String
+    package let path: String
   }
   package struct Entry: Equatable, Sendable {
     package let path: String
@@ -105,7 +108,9 @@ package struct LessonShelf: Sendable {
 
   /// - Parameter languages: The user's languages; nil gives every lesson in its original language.
   package init(_ places: LessonPlaces, systems: Catalog, languages: Languages? = nil) {
-    (self.places, self.systems, self.languages) = (places, systems, languages)
+    self.places = places
+    self.systems = systems
+    self.languages = languages
     let own = places.own
     searched = places.candidates + (own.map { [$0] } ?? [])
     for candidate in places.candidates {
@@ -213,7 +218,8 @@ package struct LessonShelf: Sendable {
   /// The built-in lessons and translations.
   private static var builtIn: Files {
     let sorted = LessonTexts.all.map(\.path).sorted { first, second in
-      let (first, second) = (first.split(separator: "/"), second.split(separator: "/"))
+      let first = first.split(separator: "/")
+      let second = second.split(separator: "/")
       let parting = zip(first, second).first { $0 != $1 }
       return parting.map { isBefore(String($0), String($1)) } ?? (first.count < second.count)
     }
@@ -253,9 +259,8 @@ package struct LessonShelf: Sendable {
 
   /// Orders file names by the number at their start, so that 2 comes before 10, and then by their bytes.
   static func isBefore(_ a: String, _ b: String) -> Bool {
-    let (first, second) = (
-      Int(a.prefix { $0.isASCII && $0.isNumber }), Int(b.prefix { $0.isASCII && $0.isNumber })
-    )
+    let first = Int(a.prefix { $0.isASCII && $0.isNumber })
+    let second = Int(b.prefix { $0.isASCII && $0.isNumber })
     if let first, let second, first != second { return first < second }
     if (first == nil) != (second == nil) { return first != nil }
     return a.utf8.lexicographicallyPrecedes(b.utf8)

@@ -2,11 +2,15 @@
 package struct FenceKind: Sendable {
   package let name: String
   /// The text after the three back quotes, and example lines for the content.
-  package let form: String, lines: [String]
+  package let form: String
+  package let lines: [String]
   package let sentence: String
 
   private init(_ name: String, _ form: String, _ lines: [String], _ sentence: String) {
-    (self.name, self.form, self.lines, self.sentence) = (name, form, lines, sentence)
+    self.name = name
+    self.form = form
+    self.lines = lines
+    self.sentence = sentence
   }
 
   package static let all = [

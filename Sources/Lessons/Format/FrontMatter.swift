@@ -39,13 +39,16 @@ struct FrontMatter {
   }
 
   private mutating func read(_ line: LessonSource.Line, continuedBy more: [String]) {
-    let text = Self.uncommented(line.text), start = SourceLocation(line.number, text.indent + 1)
+    let text = Self.uncommented(line.text)
+    let start = SourceLocation(line.number, text.indent + 1)
     guard let colon = text.firstIndex(of: ":"), !text[..<colon].trimmed.isEmpty else {
       return report(start, "write each line of the front matter as key: value")
     }
-    let key = text[..<colon].trimmed, rest = text[colon...].dropFirst()
+    let key = text[..<colon].trimmed
+    let rest = text[colon...].dropFirst()
     guard Self.keys.contains(key) else {
-      let near = didYouMean(key, among: Self.keys), list = Self.keys.joined(separator: ", ")
+      let near = didYouMean(key, among: Self.keys)
+      let list = Self.keys.joined(separator: ", ")
       return report(start, "unknown key \(quotedForMessage(key)); keys are \(list)\(near)")
     }
     if let first = values.first(where: { $0.key == key }) {
@@ -76,11 +79,15 @@ struct FrontMatter {
     if separator == ",", !text.contains("\""), !text.contains("'") {
       return text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
-    var parts = [""], rest = text[...], quote: Character?, last: Character = ","
+    var parts = [""]
+    var rest = text[...]
+    var quote: Character?
+    var last: Character = ","
     while let next = rest.first {
       if quote == nil, rest.hasPrefix(separator) {
         parts.append("")
-        (rest, last) = (rest.dropFirst(separator.count), ",")
+        rest = rest.dropFirst(separator.count)
+        last = ","
         continue
       }
       let isEscape = quote == "\"" && next == "\\" || quote == "'" && rest.hasPrefix("''")

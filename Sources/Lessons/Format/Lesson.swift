@@ -42,8 +42,10 @@ package struct Lesson: Equatable, Sendable {
 
 /// The front matter of a lesson.
 package struct Header: Equatable, Sendable {
-  package var id: String, title: String
-  package var chapter: Int, minutes: Int
+  package var id: String
+  package var title: String
+  package var chapter: Int
+  package var minutes: Int
   /// The hook that goes with the title, such as "Two leaders, and still no lost writes". It can be empty.
   package var subtitle = ""
   /// What the learner will do, in a sentence or two. It can be empty.
@@ -62,7 +64,8 @@ package struct Header: Equatable, Sendable {
 /// A section of a lesson, which is shown as one or more pages.
 package struct Step: Equatable, Sendable {
   /// The id must never change, because saved progress and translations refer to it.
-  package var id: String, title: String
+  package var id: String
+  package var title: String
   package var line: Int
   /// The blocks in the order of the file.
   package var blocks: [Block]
@@ -179,7 +182,10 @@ package struct Layout: Equatable, Sendable {
     var out = self
     if !later.fields.isEmpty { out.fields = later.fields }
     if let showsCluster = later.showsCluster { out.showsCluster = showsCluster }
-    if !later.panels.isEmpty { (out.panels, out.subjects) = (later.panels, later.subjects) }
+    if !later.panels.isEmpty {
+      out.panels = later.panels
+      out.subjects = later.subjects
+    }
     if !later.columns.isEmpty { out.columns = later.columns }
     if let stamps = later.stamps { out.stamps = stamps }
     if let judge = later.judge { out.judge = judge }
@@ -190,7 +196,8 @@ package struct Layout: Equatable, Sendable {
 
 /// A column of the table of runs, with its heading and the condition that is evaluated in each run.
 package struct RunColumn: Equatable, Sendable {
-  package var name: String, condition: CheckedCondition
+  package var name: String
+  package var condition: CheckedCondition
 }
 
 /// Who judges the clients' answers. The learner sees no verdict of the program before their own is right.
@@ -220,9 +227,11 @@ package struct Question: Equatable, Sendable {
   }
   /// A word, usually a number, and its replacement when the question returns for review.
   package struct Swap: Equatable, Sendable {
-    package var from: String, to: String
+    package var from: String
+    package var to: String
   }
-  package var id: String, prompt: String
+  package var id: String
+  package var prompt: String
   package var options: [Option]
   /// The variants for reviews. All swaps of one variant are applied together, so that the answer stays right.
   package var variants: [[Swap]] = []
@@ -254,7 +263,8 @@ package struct Allowed: Equatable, Sendable {
 /// Waits until a condition holds.
 package struct Await: Equatable, Sendable {
   package struct Timeout: Equatable, Sendable {
-    package var after: Duration, step: String
+    package var after: Duration
+    package var step: String
   }
   package var condition: CheckedCondition
   package var timeout: Timeout?
@@ -263,7 +273,8 @@ package struct Await: Equatable, Sendable {
 /// A state that the learner must bring about in the simulation. All parts must hold at the same time.
 package struct Goal: Equatable, Sendable {
   package struct Part: Equatable, Sendable {
-    package var label: String, condition: CheckedCondition
+    package var label: String
+    package var condition: CheckedCondition
     package var line: Int
   }
   /// nil for a stretch goal without an id.
@@ -275,7 +286,9 @@ package struct Goal: Equatable, Sendable {
 
 /// Pauses the run and shows a sentence when the condition first holds.
 package struct Watch: Equatable, Sendable {
-  package var label: String, condition: CheckedCondition, sentence: String
+  package var label: String
+  package var condition: CheckedCondition
+  package var sentence: String
 }
 
 /// Hints that the learner gets one at a time.
@@ -287,12 +300,14 @@ package struct Hints: Equatable, Sendable {
 
 /// A possible next step. The first branch whose condition holds is taken.
 package struct Branch: Equatable, Sendable {
-  package var condition: CheckedCondition, step: String
+  package var condition: CheckedCondition
+  package var step: String
 }
 
 /// A second run with the same scenario, seed and commands, but with one setting changed.
 package struct ReplayWithChange: Equatable, Sendable {
-  package var original: String, name: String
+  package var original: String
+  package var name: String
   package var command: Command
 }
 

@@ -53,7 +53,8 @@ extension LessonReader {
   }
 
   mutating func goal(_ fence: LessonSource.Fence) -> Goal? {
-    var parts: [Goal.Part] = [], marks: [ImpossibleUnder] = []
+    var parts: [Goal.Part] = []
+    var marks: [ImpossibleUnder] = []
     for (text, place) in statements(fence) {
       guard let (label, rest, start) = keyed(text, at: place), !label.isEmpty else {
         report(place, "write a goal line as label: condition")
@@ -108,7 +109,9 @@ extension LessonReader {
   /// Parses `pause "sentence"` and returns the sentence.
   static func pauseSentence(_ text: String, at place: SourceLocation) throws(Diagnostic) -> String {
     var lexer = ConditionLexer(text, at: place)
-    let word = try lexer.next(), sentence = try lexer.next(), end = try lexer.next()
+    let word = try lexer.next()
+    let sentence = try lexer.next()
+    let end = try lexer.next()
     guard word.0 == .name("pause"), case .value(.text(let sentence)) = sentence.0, end.0 == .end else {
       throw lexer.error(0, "expected pause \"a sentence\" after \"->\"")
     }
@@ -162,7 +165,8 @@ extension LessonReader {
     var lexer = ConditionLexer(text, at: place)
     do {
       _ = try lexer.next()
-      let span = try lexer.next(), arrow = try lexer.next()
+      let span = try lexer.next()
+      let arrow = try lexer.next()
       if case .value(.time(let duration)) = span.0, arrow.0 == .arrow {
         let rest = String(lexer.characters[lexer.offset...])
         let target = SourceLocation(place.line, place.column + lexer.offset + rest.indent)

@@ -5,11 +5,14 @@ import Sessions
 /// Limits for lessons. A lesson may come from a stranger, so it must not fill the memory or block the
 /// program. Each limit has an error message that names it.
 package enum LessonLimits {
-  package static let bytes = 1 << 20, steps = 200, paragraph = 4_000
+  package static let bytes = 1 << 20
+  package static let steps = 200
+  package static let paragraph = 4_000
   /// The maximum number of words on a page. Authors should aim for about 120. The recap has no limit.
   package static let words = 140
   /// The maximum number of columns in the table of runs, and of characters in the name of a column.
-  package static let columns = 8, columnName = 16
+  package static let columns = 8
+  package static let columnName = 16
   /// The maximum length of a run that a lesson plays, in simulated time.
   package static let runTime = Duration.seconds(86_400)
   /// The maximum number of events in one run of a lesson, and in all runs of a proof together. A run of that

@@ -6,7 +6,8 @@ extension LessonReader {
   mutating func checkPaths(_ steps: [Step]) {
     // A part with an error may contain the only way to a step, so the check needs a lesson without errors.
     guard problems.isEmpty, !steps.isEmpty else { return }
-    var reached = [0], index = 0
+    var reached = [0]
+    var index = 0
     while index < reached.count {
       for next in followers(of: reached[index], in: steps) where !reached.contains(next) {
         reached.append(next)

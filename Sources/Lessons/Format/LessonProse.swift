@@ -52,7 +52,9 @@ extension LessonReader {
   // MARK: questions
 
   private struct OptionDraft {
-    var text: String, isRight: Bool, line: Int
+    var text: String
+    var isRight: Bool
+    var line: Int
     var reason: String?
     var truth: CheckedCondition?
     var hasTruth = false
@@ -155,7 +157,9 @@ extension Paragraph {
 struct ProseScanner {
   enum Kind: Equatable { case plain, term, code, key, live, unclosed(String) }
   struct Piece {
-    let kind: Kind, text: String, place: SourceLocation
+    let kind: Kind
+    let text: String
+    let place: SourceLocation
   }
   private var characters: [Character] = []
   private var places: [SourceLocation] = []

@@ -24,7 +24,9 @@ extension LessonReader {
   mutating func solution(_ fence: LessonSource.Fence) -> Solution? {
     guard let id = fence.id else { return nil }
     let before = problems.count
-    var views: [Timed<String>] = [], claims: [Timed<Claim>] = [], bookmarks: [Timed<String>] = []
+    var views: [Timed<String>] = []
+    var claims: [Timed<Claim>] = []
+    var bookmarks: [Timed<String>] = []
     var rest: [LessonSource.Line] = []
     for line in fence.lines {
       do {
@@ -247,7 +249,8 @@ extension LessonReader {
       report(place, "write this line as replay RUN as RUN with COMMAND")
       return nil
     }
-    let (original, name) = (words[1].text, words[3].text)
+    let original = words[1].text
+    let name = words[3].text
     let known = runsHere.filter { $0 != name }
     if !known.contains(original) {
       let near = didYouMean(original, among: known)

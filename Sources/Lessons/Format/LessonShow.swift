@@ -47,7 +47,8 @@ extension LessonReader {
         layout.panels.append(word)
         continue
       }
-      let panel = layout.panels.last ?? "", subject = layout.subjects[panel]
+      let panel = layout.panels.last ?? ""
+      let subject = layout.subjects[panel]
       let known = subjects(of: panel, after: subject, in: layout)
       if known.contains(word) {
         layout.subjects[panel] = subject.map { "\($0) \(word)" } ?? word
@@ -130,7 +131,8 @@ extension LessonReader {
     guard let sign = text.firstIndex(of: "="), !text[..<sign].trimmed.isEmpty,
       !text[text.index(after: sign)...].trimmed.isEmpty
     else { return report(place, "write a column of runs as runs: name = value") }
-    let name = text[..<sign].trimmed, rest = text[text.index(after: sign)...]
+    let name = text[..<sign].trimmed
+    let rest = text[text.index(after: sign)...]
     let column = place.column + text.distance(from: text.startIndex, to: rest.startIndex) + rest.indent
     if name.count > LessonLimits.columnName {
       report(place, "the name of a column has at most \(LessonLimits.columnName) characters")

@@ -4,7 +4,8 @@ import Sessions
 /// The template of a new lesson about a system. It passes `netsplit check` and `netsplit prove` as it is, and
 /// the author replaces its sentences.
 package struct LessonSkeleton {
-  private let id: String, chapter: Int
+  private let id: String
+  private let chapter: Int
   private let schema: Schema
   private let scenario: Scenario
   /// The node that crashes. It is the last node, because the first one is often the leader.
@@ -21,7 +22,8 @@ package struct LessonSkeleton {
 
   package init(id: String, system: SystemEntry, chapter: Int = 1) {
     schema = system.schema
-    (self.id, self.chapter) = (id, chapter)
+    self.id = id
+    self.chapter = chapter
     let description = schema.description
     let roster = schema.roster()
     let text = CommandText(roster: roster, schema: schema)
@@ -38,7 +40,9 @@ package struct LessonSkeleton {
 
   /// Returns commands that change a parameter: first those for named values, then switches, then numbers.
   private static func changes(of schema: Schema) -> [String] {
-    var named: [String] = [], switched: [String] = [], sized: [String] = []
+    var named: [String] = []
+    var switched: [String] = []
+    var sized: [String] = []
     for parameter in schema.parameters where !parameter.isNodeCount {
       let set = "set \(parameter.name) "
       switch (parameter.type, parameter.value) {

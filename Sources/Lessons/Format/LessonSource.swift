@@ -3,7 +3,8 @@ import Engine
 /// The parts of a lesson file before their content is parsed: front matter, steps, paragraphs and fences.
 struct LessonSource {
   struct Line: Equatable, Sendable {
-    let number: Int, text: String
+    let number: Int
+    let text: String
 
     /// The line with a leading marker blanked out, so that columns stay right; nil if it has no such marker.
     func removingPrefix(_ marker: String) -> Line? {
@@ -25,7 +26,9 @@ struct LessonSource {
     case fence(Fence)
   }
   struct Step {
-    let id: String, title: String, line: Int
+    let id: String
+    let title: String
+    let line: Int
     var parts: [Part] = []
 
     var hash: UInt64 {

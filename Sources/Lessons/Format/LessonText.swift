@@ -34,7 +34,8 @@ struct LessonReader {
   private(set) var scope: ConditionScope?
   private(set) var commands: CommandText?
   /// The ids of all goals and solutions in the lesson.
-  private(set) var goals: [String] = [], solutions: [String] = []
+  private(set) var goals: [String] = []
+  private(set) var solutions: [String] = []
   /// The names of all runs in the lesson, each with the index of the step that creates it.
   private var runs: [(name: String, step: Int)] = []
   /// The index of the step that is being read.

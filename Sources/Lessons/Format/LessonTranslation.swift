@@ -52,7 +52,8 @@ struct TranslationReader {
   private(set) var missing: [Diagnostic] = []
 
   init(_ source: LessonSource, original: LessonSource) {
-    (self.source, self.original) = (source, original)
+    self.source = source
+    self.original = original
     forms = LessonReader(source)
     problems = source.problems
   }

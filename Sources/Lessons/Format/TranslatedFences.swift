@@ -70,7 +70,8 @@ extension TranslationReader {
 
   /// Checks a fence without texts for learners. A translation must repeat it without change, or leave it out.
   private mutating func checkIsSame(_ fence: LessonSource.Fence, _ original: LessonSource.Fence) {
-    let new = forms.statements(fence), old = forms.statements(original)
+    let new = forms.statements(fence)
+    let old = forms.statements(original)
     let words = { (text: String) in text.words.map(\.text).joined(separator: " ") }
     for (index, line) in new.enumerated() {
       let expected = old.indices.contains(index) ? old[index].text : nil
@@ -89,7 +90,8 @@ extension TranslationReader {
   private mutating func question(_ fence: LessonSource.Fence, _ old: Question) -> Question {
     var new = old
     var prompt: [String] = []
-    var texts: [[String]] = [], reasons: [[String]] = []
+    var texts: [[String]] = []
+    var reasons: [[String]] = []
     var isInReason = false
     for (text, place) in forms.statements(fence) {
       if forms.keyed(text, at: place)?.key == "variant" { continue }

@@ -2,7 +2,8 @@
 package struct AnswerStats: Equatable, Sendable {
   /// A question, either in its lesson or in the review, because the two are counted separately.
   package struct Question: Equatable, Sendable {
-    package let lesson: String, question: String
+    package let lesson: String
+    package let question: String
     package let isReview: Bool
     /// The options that were chosen at least once, ordered by their numbers.
     package var options: [Option] = []
@@ -18,7 +19,8 @@ package struct AnswerStats: Equatable, Sendable {
   /// The number of right answers among all answers of one confidence.
   package struct Calibration: Equatable, Sendable {
     package let sure: Int
-    package var right = 0, count = 0
+    package var right = 0
+    package var count = 0
     /// The percentage of right answers, rounded; nil without answers.
     package var percent: Int? { count == 0 ? nil : (right * 200 + count) / (count * 2) }
   }

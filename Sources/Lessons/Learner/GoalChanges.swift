@@ -16,7 +16,8 @@ package struct PartChanges: Equatable, Sendable {
   package let label: String
   package let holds: Bool
   /// The first and the last event that changed the part; nil if none did.
-  package let first: PartChange?, last: PartChange?
+  package let first: PartChange?
+  package let last: PartChange?
   /// The other runs that the part reads, if any. No event of this run changes such a part.
   package let asked: AskedRuns?
 
@@ -34,12 +35,15 @@ struct GoalChangeFinder: Observer {
   private var passing: Int
   private var traceCount = 0
   private(set) var holds: [Bool] = []
-  private(set) var first: [PartChange?], last: [PartChange?]
+  private(set) var first: [PartChange?]
+  private(set) var last: [PartChange?]
 
   /// - Parameter passing: The number of commands at the scenario's start, which are not the learner's.
   init(_ goal: Goal, evidence: LearnerState, verbs: [String], passing: Int) {
     parts = goal.parts.map { Evaluator($0.condition) }
-    (self.evidence, self.verbs, self.passing) = (evidence, verbs, passing)
+    self.evidence = evidence
+    self.verbs = verbs
+    self.passing = passing
     self.evidence.verbs.removeAll { verbs.contains($0) }
     first = goal.parts.map { _ in nil }
     last = first

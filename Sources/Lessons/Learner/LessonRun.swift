@@ -30,7 +30,8 @@ package struct LessonRun: Sendable {
   package internal(set) var stage = Stage.open
   package internal(set) var answers: [Answer] = []
   /// The option as it is numbered on the screen, and the confidence, before the answer is committed.
-  package internal(set) var picked: Int?, sure: Int?
+  package internal(set) var picked: Int?
+  package internal(set) var sure: Int?
   /// Predictions that no run has scored yet.
   package internal(set) var unscored: [String] = []
   /// Predictions that the page's run has just scored.
@@ -88,7 +89,8 @@ package struct LessonRun: Sendable {
 
   package init(_ lesson: Lesson, mostEvents: Int = LessonLimits.events, isPreview: Bool = false) {
     self.isPreview = isPreview
-    (self.lesson, self.mostEvents) = (lesson.withReorderedOptions, mostEvents)
+    self.lesson = lesson.withReorderedOptions
+    self.mostEvents = mostEvents
     layout = lesson.layout(at: 0)
   }
 
@@ -159,7 +161,9 @@ package struct LessonRun: Sendable {
         if case .run(let run) = page.task { return run.name == session.name }
         return page.allowed?.reset == session.name
       } ?? 0
-    (stage, hintCount, wasWarned) = (.open, 0, false)
+    stage = .open
+    hintCount = 0
+    wasWarned = false
     evidence.verbs = session.run.verbs
     for claim in recording.claims {
       guard let judged = claim.judged(in: session.world) else { continue }
@@ -191,12 +195,18 @@ package struct LessonRun: Sendable {
     scored = []
     followsSkip = false
     if !isCompleted(page, at: position) { unscored += openPredictions.filter { !unscored.contains($0) } }
-    (picked, sure, replayEnd, spokenEnd, pause) = (nil, nil, nil, nil, nil)
+    picked = nil
+    sure = nil
+    replayEnd = nil
+    spokenEnd = nil
+    pause = nil
     switch page.task {
     case .read: stage = .done
     case .question(let question, _):
       if let answer = answer(to: question.id) {
-        (picked, sure, stage) = (question.place(of: answer), answer.sure, .done)
+        picked = question.place(of: answer)
+        sure = answer.sure
+        stage = .done
       }
     case .goal:
       if page.goalID.map(reachedGoals.contains) == true || hasReachedBefore { stage = .done }
@@ -226,7 +236,9 @@ package struct LessonRun: Sendable {
     session.open(run, observer: observer)
     switch page.task {
     case .run: stage = .done
-    case .contrast: (stage, replayEnd) = (.done, run.end.instant)
+    case .contrast:
+      stage = .done
+      replayEnd = run.end.instant
     default: evidence.verbs = run.verbs
     }
     return true
@@ -393,7 +405,8 @@ package struct LessonRun: Sendable {
   /// Restores the commands and claims from before a restart, because the restart was undone.
   package mutating func takeBackRestart(from before: LessonRun, in session: inout Session) {
     claims = before.claims
-    (evidence.verbs, evidence.claims) = (before.evidence.verbs, before.evidence.claims)
+    evidence.verbs = before.evidence.verbs
+    evidence.claims = before.evidence.claims
     watchAgain(&session)
   }
 
@@ -415,7 +428,8 @@ package struct LessonRun: Sendable {
   }
   private mutating func forgetActs() {
     claims = Claims()
-    (evidence.verbs, evidence.claims) = ([], [])
+    evidence.verbs = []
+    evidence.claims = []
   }
 
   package mutating func note(idle: Duration) { evidence.idle = idle }
@@ -488,7 +502,8 @@ package struct LessonRun: Sendable {
       session.advance(by: .milliseconds(100))
     }
     session.bookmark(contrast.name)
-    (stage, replayEnd) = (.open, session.end)
+    stage = .open
+    replayEnd = session.end
     session.seek(to: .zero)
     refresh(&session)
     return nil

@@ -78,7 +78,8 @@ extension LessonRun {
     }
     return rungs.dropLast() + [Self.backToStart + Self.then + last.dropFirst()]
   }
-  private static let backToStart = ":reset step", then = ", then :"
+  private static let backToStart = ":reset step"
+  private static let then = ", then :"
   /// Whether the last command of the hint was handed out.
   package var hasHandedOutAll: Bool { handedOut > 0 && handedOut % max(1, hintCommands.count) == 0 }
   /// The commands of the last hint; empty if the hint is prose.

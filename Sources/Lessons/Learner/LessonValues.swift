@@ -6,8 +6,15 @@ import Sessions
 struct LiveValues: Sendable {
   /// What the values depend on.
   struct CacheKey: Equatable {
-    let generation: Int, events: Int, now: Instant, end: Instant, step: Int, page: Int, isDone: Bool
-    let bookmarks: Int, evidence: LearnerState
+    let generation: Int
+    let events: Int
+    let now: Instant
+    let end: Instant
+    let step: Int
+    let page: Int
+    let isDone: Bool
+    let bookmarks: Int
+    let evidence: LearnerState
   }
   var key: CacheKey?
   var values: [CheckedCondition: Value?] = [:]

@@ -118,7 +118,8 @@ extension Lesson {
   /// The names of the earlier runs that a step and those after it refer to: the last one, and those that a
   /// contrast replays, a goal asks, the prose quotes or the table of runs shows.
   func runs(neededFrom step: Int) -> [String] {
-    let before = steps[..<step].flatMap(Page.pages), after = steps[step...].flatMap(Page.pages)
+    let before = steps[..<step].flatMap(Page.pages)
+    let after = steps[step...].flatMap(Page.pages)
     if steps[step...].contains(where: { $0.layout?.panels.contains("runs") == true }) {
       return before.compactMap(\.runName)
     }

@@ -22,8 +22,11 @@ package struct Progress: Hashable, Sendable {
     package init(
       lesson: String, question: String, option: Int, sure: Int?, isRight: Bool, occasion: Occasion? = nil
     ) {
-      (self.lesson, self.question) = (lesson, question)
-      (self.option, self.sure, self.isRight) = (option, sure, isRight)
+      self.lesson = lesson
+      self.question = question
+      self.option = option
+      self.sure = sure
+      self.isRight = isRight
       self.occasion = occasion
     }
   }
@@ -36,7 +39,9 @@ package struct Progress: Hashable, Sendable {
     /// The number of other lessons that were finished at that time.
     package let finished: Int
     package init(_ kind: Kind, day: Int, finished: Int) {
-      (self.kind, self.day, self.finished) = (kind, day, finished)
+      self.kind = kind
+      self.day = day
+      self.finished = finished
     }
   }
   private struct Place: Hashable, Sendable {
@@ -139,7 +144,9 @@ package struct Progress: Hashable, Sendable {
   /// Records that the learner has finished a lesson.
   package mutating func finish(_ lesson: String) {
     let index = index(of: lesson)
-    (places[index].step, places[index].goals, places[index].isDone) = (nil, [], true)
+    places[index].step = nil
+    places[index].goals = []
+    places[index].isDone = true
   }
 
   /// Records that the learner has passed the test of the lesson's chapter.

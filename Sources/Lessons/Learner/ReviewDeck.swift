@@ -61,7 +61,8 @@ package struct ReviewDeck: Equatable, Sendable {
   package func due(on day: Int) -> [Card] {
     let due = cards.enumerated().filter { $0.element.isDue(on: day) }
     return due.sorted {
-      let (a, b) = ($0.element, $1.element)
+      let a = $0.element
+      let b = $1.element
       return (a.answer.urgency, a.dueDay ?? 0, $0.offset) < (b.answer.urgency, b.dueDay ?? 0, $1.offset)
     }.map(\.element)
   }

@@ -117,7 +117,8 @@ struct Renaming: Equatable, Sendable {
 
   struct Word {
     let text: String
-    let startIndex: String.Index, endIndex: String.Index
+    let startIndex: String.Index
+    let endIndex: String.Index
   }
   /// Returns the words of a text, without the `s` of a genitive.
   static func words(of text: String) -> [Word] {

@@ -13,7 +13,9 @@ package struct RunTable: Sendable {
     package var isPresent: Bool
 
     package init(name: String, values: [Value], isPresent: Bool) {
-      (self.name, self.values, self.isPresent) = (name, values, isPresent)
+      self.name = name
+      self.values = values
+      self.isPresent = isPresent
     }
   }
   package private(set) var columns: [RunColumn] = []
@@ -23,7 +25,10 @@ package struct RunTable: Sendable {
 
   /// Evaluates the columns for runs that were bookmarked since the last call.
   package mutating func follow(_ session: Session, columns: [RunColumn]) {
-    if columns != self.columns { (self.columns, known) = (columns, []) }
+    if columns != self.columns {
+      self.columns = columns
+      known = []
+    }
     known = session.bookmarks.map { run in
       if let same = known.first(where: { $0.run == run }) { return same }
       let isPresent = session.kept(as: run.name) == run

@@ -86,7 +86,9 @@ struct GoalSearch {
     _ goal: Goal, under rule: Command? = nil, allowed: [String]? = nil, in lesson: Lesson,
     mostEvents: Int = LessonLimits.scriptEvents
   ) {
-    (self.goal, self.allowed, eventsLeft) = (goal, allowed, mostEvents)
+    self.goal = goal
+    self.allowed = allowed
+    eventsLeft = mostEvents
     let scenario = lesson.scenario(of: goal)
     self.scenario = rule.map(scenario.beginning) ?? scenario
     var evidence = LearnerState(verbs: Verbs.noted.filter { !Verbs.world.contains($0) })
@@ -171,7 +173,8 @@ struct GoalObserver: Observer {
     // Traced conditions are cheap to read, so they come first. If one fails, the others are not evaluated.
     let conditions = goal.parts.map(\.condition)
     parts = (conditions.filter(\.needsTrace) + conditions.filter { !$0.needsTrace }).map { Evaluator($0) }
-    (self.evidence, self.passing) = (evidence, passing)
+    self.evidence = evidence
+    self.passing = passing
   }
 
   mutating func observe(_ world: any World) {

@@ -74,7 +74,9 @@ private struct ConditionReading {
   private let runs: BookmarkedRuns
 
   init(session: Session, evidence: LearnerState, reachedGoals: [String], scope: ConditionScope) {
-    (self.session, self.evidence, self.scope) = (session, evidence, scope)
+    self.session = session
+    self.evidence = evidence
+    self.scope = scope
     self.evidence.goals = reachedGoals
     runs = BookmarkedRuns(runs: session.bookmarks)
   }

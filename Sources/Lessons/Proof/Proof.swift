@@ -47,7 +47,9 @@ package enum Proof {
 struct ProofWalk {
   /// An option whose truth can be checked only after a later run.
   private struct OpenTruth {
-    let subject: String, option: Question.Option, truth: CheckedCondition
+    let subject: String
+    let option: Question.Option
+    let truth: CheckedCondition
   }
   let lesson: Lesson
   let scope: ConditionScope
@@ -69,7 +71,9 @@ struct ProofWalk {
   }
 
   init(_ lesson: Lesson, _ played: PlayedRuns, _ seeds: Range<UInt64>) {
-    (self.lesson, self.played, self.seeds) = (lesson, played, seeds)
+    self.lesson = lesson
+    self.played = played
+    self.seeds = seeds
     scope = ConditionScope(of: lesson)
   }
 

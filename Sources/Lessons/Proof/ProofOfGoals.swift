@@ -57,7 +57,8 @@ extension ProofWalk {
   /// The scenario and the commands of a solution. With another number of nodes it is another run, as it is
   /// for the learner.
   private func start(of solution: Solution, to goal: Goal) -> (Scenario, [Timed<Command>]) {
-    var scenario = lesson.scenario(of: goal, after: present?.run), commands = solution.script.commands
+    var scenario = lesson.scenario(of: goal, after: present?.run)
+    var commands = solution.script.commands
     for command in commands where command.position.instant == .zero {
       guard scenario.system.schema.resized(scenario.roster, by: command.content) != nil else { continue }
       let larger = scenario.beginning(with: command.content)

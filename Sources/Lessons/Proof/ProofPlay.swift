@@ -6,7 +6,8 @@ import Sessions
 /// of events that the proof may execute.
 final class PlayedRuns {
   private struct Asked: Hashable {
-    let index: Int, condition: CheckedCondition
+    let index: Int
+    let condition: CheckedCondition
   }
   private(set) var runs: [(run: Run, world: any World)] = []
   /// The number of events that may still be executed.
@@ -44,7 +45,8 @@ final class PlayedRuns {
       guard let playback = play(runs[index].run, FollowedConditions([condition])),
         let followed = playback.observer as? FollowedConditions
       else { return .none }
-      (world, evaluator) = (playback.world, followed.evaluators[0])
+      world = playback.world
+      evaluator = followed.evaluators[0]
     }
     let value = evaluator.value(in: world, runs: known)
     if !condition.asksRuns { answers[Asked(index: index, condition: condition)] = value }

@@ -14,7 +14,9 @@ extension TwoPhaseCommit.Server {
   typealias State = TwoPhaseCommit.State
 
   struct Proposal: Equatable, Sendable, CustomStringConvertible {
-    let transfer: Transfer, decision: State, ballot: Int
+    let transfer: Transfer
+    let decision: State
+    let ballot: Int
     var description: String { "\(transfer) \(decision.rawValue) in ballot \(ballot)" }
   }
   /// What a member has promised and accepted about a transfer.
@@ -27,11 +29,13 @@ extension TwoPhaseCommit.Server {
   }
   /// A ballot that this member has begun.
   struct Ballot: Sendable {
-    let transfer: Transfer, number: Int
+    let transfer: Transfer
+    let number: Int
     /// What it proposes; nil while it asks the others what they have accepted.
     var proposal: Proposal?
     /// The newest proposal that it was told, and the members that have agreed so far.
-    var newest: Proposal?, agreed: [NodeID] = []
+    var newest: Proposal?
+    var agreed: [NodeID] = []
   }
 
   private var members: [NodeID] { Array(nodes.prefix(3)) }
@@ -114,10 +118,12 @@ extension TwoPhaseCommit.Server {
     ballots.append(ballot)
   }
   private mutating func propose(_ decision: State, _ place: Int, _ io: inout Effects<Self>) {
-    let transfer = ballots[place].transfer, number = ballots[place].number
+    let transfer = ballots[place].transfer
+    let number = ballots[place].number
     let proposal = Proposal(transfer: transfer, decision: decision, ballot: number)
     guard accept(proposal) else { return }
-    (ballots[place].proposal, ballots[place].agreed) = (proposal, [])
+    ballots[place].proposal = proposal
+    ballots[place].agreed = []
     io.broadcast(.accept(proposal), to: members.filter { $0 != id })
     agree(id, nil, place, &io)
   }

@@ -129,7 +129,8 @@ struct HeartbeatFailover: System {
     /// A request that is answered as soon as a majority has confirmed it.
     private struct Pending: Sendable { let call: CallID, count: Int, round: Int, answer: Value }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate(set) var settings: HeartbeatFailover
     private(set) var disk: Disk
     private(set) var role: Role
@@ -137,11 +138,15 @@ struct HeartbeatFailover: System {
     private var votes: [NodeID] = []
     private var round = 0
     /// On the primary, for each node: how many entries it holds, and the last heartbeat that it answered.
-    private var held: [Int], heard: [Int]
+    private var held: [Int]
+    private var heard: [Int]
     private var pending: [Pending] = []
 
     init(id: NodeID, nodes: [NodeID], settings: HeartbeatFailover, disk: Disk, primary: NodeID?) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
       self.primary = primary
       role = primary == id ? .primary : .backup
       held = nodes.map { _ in primary == id ? 0 : -1 }

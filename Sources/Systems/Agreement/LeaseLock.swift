@@ -155,7 +155,10 @@ extension LeaseLock {
     enum Step: String, CaseIterable, Sendable { case idle, acquiring, reading, editing, saving, writing }
     /// A write that has reached storage.
     struct Write: Equatable, Sendable {
-      let worker: NodeID, token: Int, highest: Int, isApplied: Bool
+      let worker: NodeID
+      let token: Int
+      let highest: Int
+      let isApplied: Bool
     }
     /// What the lock service and storage must not forget. Workers keep nothing.
     struct Disk: Sendable, Readable {
@@ -183,7 +186,10 @@ extension LeaseLock {
     fileprivate enum Role { case worker, lock, storage }
     fileprivate struct Job: Sendable { let line: Line, call: CallID }
 
-    private let role: Role, nodes: [NodeID], lock: NodeID, storage: NodeID
+    private let role: Role
+    private let nodes: [NodeID]
+    private let lock: NodeID
+    private let storage: NodeID
     fileprivate(set) var settings: LeaseLock
     private(set) var disk: Disk
     /// What a worker has to do; it is busy with the first.
@@ -200,7 +206,9 @@ extension LeaseLock {
       lock = nodes[min(1, nodes.count - 1)]
       storage = nodes[nodes.count - 1]
       role = id == storage ? .storage : id == lock ? .lock : .worker
-      (self.nodes, self.settings, self.disk) = (nodes, settings, disk)
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
     }
     fileprivate var holds: Bool { [.reading, .editing, .saving, .writing].contains(step) }
 
@@ -291,7 +299,8 @@ extension LeaseLock {
 
 extension LeaseLock.Participant {
   private mutating func ask(_ io: inout Effects<Self>) {
-    (step, copy) = (.acquiring, [])
+    step = .acquiring
+    copy = []
     io.send(.acquire(at: io.monotonic), to: lock)
     io.setTimer(.retry, after: settings.retry)
   }
@@ -315,7 +324,8 @@ extension LeaseLock.Participant {
     guard let line = jobs.first?.line else { return }
     // An earlier write of this line may have been taken, though the worker heard nothing of it.
     if lines.contains(where: { $0.call == line.call }) { return finish(&io) }
-    (step, copy) = (.editing, lines + [line])
+    step = .editing
+    copy = lines + [line]
     io.cancel(.retry)
     io.setTimer(.edit, after: settings.edit)
   }
@@ -333,7 +343,8 @@ extension LeaseLock.Participant {
     io.reply(.none, to: jobs.removeFirst().call)
     io.send(.release(token: granted), to: lock)
     io.cancel(.retry)
-    (step, copy) = (.idle, [])
+    step = .idle
+    copy = []
     if !jobs.isEmpty { ask(&io) }
   }
 }
@@ -364,7 +375,8 @@ extension LeaseLock.Participant {
   private mutating func take(
     _ lines: [LeaseLock.Line], _ token: Int, from worker: NodeID, _ io: inout Effects<Self>
   ) {
-    let highest = disk.token, isStale = isStale(token, isWrite: true)
+    let highest = disk.token
+    let isStale = isStale(token, isWrite: true)
     disk.writes.append(Write(worker: worker, token: token, highest: highest, isApplied: !isStale))
     if isStale {
       io.note("rejects the write with token \(token): it has already seen token \(highest)")

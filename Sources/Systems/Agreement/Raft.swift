@@ -212,7 +212,8 @@ struct Raft: System {
     fileprivate var settings: Raft
     private var values: [String: String] = [:]
     /// How often each operation has taken effect here, by its number, and the largest of these counts.
-    fileprivate private(set) var effects: [Int: Int] = [:], mostEffects = 0
+    fileprivate private(set) var effects: [Int: Int] = [:]
+    fileprivate private(set) var mostEffects = 0
     /// When writes took effect here.
     fileprivate private(set) var recent = SlidingWindowCounter()
     /// On a leader, the writes that wait for their entries, by index, and the reads that wait.
@@ -222,7 +223,8 @@ struct Raft: System {
     private var early: [(request: Request, call: CallID)] = []
 
     fileprivate init(raft: RaftServer<Store>, settings: Raft) {
-      (self.raft, self.settings) = (raft, settings)
+      self.raft = raft
+      self.settings = settings
     }
     var disk: Disk { raft.disk }
     static func message(_ message: Message) -> Message { message }

@@ -42,7 +42,11 @@ enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKinds {
 
 /// Entries of a leader's log, from the one after `prevLog` on.
 struct AppendEntries<Command: CustomStringConvertible & Sendable>: Readable, Sendable {
-  let term: Int, prevLog: LogPosition, entries: [RaftEntry<Command>], committed: Int, round: Int
+  let term: Int
+  let prevLog: LogPosition
+  let entries: [RaftEntry<Command>]
+  let committed: Int
+  let round: Int
   var fields: [Field] {
     [
       Field(name: "term", value: .int(term)), Field(name: "prevLog", value: .text("\(prevLog)")),

@@ -13,17 +13,23 @@ struct RaftServer<Host: RaftHost>: Sendable {
   /// What a read waits for: an answer to this round of heartbeats, and the entry at this index.
   struct ReadPoint: Sendable { let round: Int, index: Int }
 
-  let id: NodeID, peers: [NodeID]
+  let id: NodeID
+  let peers: [NodeID]
   var rules: RaftRules
   // Persistent state on all servers
   private(set) var disk: RaftDisk<Host.Command>
   // Volatile state on all servers
-  private(set) var commitIndex = 0, lastApplied = 0
-  private(set) var role = Role.follower, leader: NodeID?, votes: [NodeID] = []
+  private(set) var commitIndex = 0
+  private(set) var lastApplied = 0
+  private(set) var role = Role.follower
+  private(set) var leader: NodeID?
+  private(set) var votes: [NodeID] = []
   // Volatile state on leaders, new after each election
-  private var nextIndex: [NodeID: Int] = [:], matchIndex: [NodeID: Int] = [:]
+  private var nextIndex: [NodeID: Int] = [:]
+  private var matchIndex: [NodeID: Int] = [:]
   /// The number of the last round of heartbeats, and of the last one that each follower has answered.
-  private var round = 0, answered: [NodeID: Int] = [:]
+  private var round = 0
+  private var answered: [NodeID: Int] = [:]
   /// The followers to which the leader has yet to send something, if sending takes it time (`sending`).
   private var unsent: [NodeID] = []
   /// The index of the empty entry with which this leader began its term.
@@ -35,7 +41,9 @@ struct RaftServer<Host: RaftHost>: Sendable {
   private(set) var measures = RaftMeasures()
 
   init(id: NodeID, servers: [NodeID], rules: RaftRules, disk: RaftDisk<Host.Command>) {
-    (self.id, self.rules, self.disk) = (id, rules, disk)
+    self.id = id
+    self.rules = rules
+    self.disk = disk
     peers = servers.filter { $0 != id }
     if !rules.persistVotes { self.disk.votedFor = nil }
   }
@@ -146,7 +154,11 @@ struct RaftServer<Host: RaftHost>: Sendable {
   }
   private mutating func lead(_ io: inout Effects<Host>) {
     (role, leader) = (.leader, id)
-    (nextIndex, matchIndex, answered, round, unsent) = ([:], [:], [:], 0, [])
+    nextIndex = [:]
+    matchIndex = [:]
+    answered = [:]
+    round = 0
+    unsent = []
     for peer in peers {
       nextIndex[peer] = disk.log.count + 1
       lastAnswer[peer] = io.monotonic
@@ -221,7 +233,8 @@ struct RaftServer<Host: RaftHost>: Sendable {
   }
   /// Sends at most `batch` entries. Without entries it is a heartbeat.
   private mutating func sendEntries(to peer: NodeID, _ io: inout Effects<Host>) {
-    let next = nextIndex[peer, default: 1], last = min(next + rules.batch - 1, disk.log.count)
+    let next = nextIndex[peer, default: 1]
+    let last = min(next + rules.batch - 1, disk.log.count)
     let batch = AppendEntries(
       term: disk.currentTerm, prevLog: disk.log.position(at: next - 1),
       entries: Array(disk.log.entries[(next - 1)..<last]), committed: commitIndex, round: round)
@@ -267,7 +280,8 @@ struct RaftServer<Host: RaftHost>: Sendable {
     (role, leader, votes) = (.follower, sender, [])
     lastHeartbeat = io.monotonic
     waitForLeader(&io)
-    let previous = batch.prevLog, count = disk.log.count
+    let previous = batch.prevLog
+    let count = disk.log.count
     guard previous.index <= count, !rules.check || disk.log.position(at: previous.index) == previous else {
       return answer(false, min(previous.index - 1, count), &io)  // consistency check
     }
@@ -315,11 +329,16 @@ struct RaftRules: Sendable {
     case currentTerm = "current_term"
     case anyTerm = "any_term"
   }
-  var timeout = Duration.milliseconds(150), spread = Duration.milliseconds(150)
+  var timeout = Duration.milliseconds(150)
+  var spread = Duration.milliseconds(150)
   var heartbeat = Duration.milliseconds(50)
   /// How long a leader takes to send one message.
   var sending = Duration.zero
-  var restriction = true, check = true, commit = Commit.currentTerm, noop = true, persistVotes = true
+  var restriction = true
+  var check = true
+  var commit = Commit.currentTerm
+  var noop = true
+  var persistVotes = true
   var batch = 1
   var preVote = false
   var checkQuorum = false
@@ -329,7 +348,9 @@ enum RaftTimer: String, CaseIterable, NamedKinds { case election, heartbeat, sen
 
 /// The persistent state of Figure 2.
 struct RaftDisk<Command: CustomStringConvertible & Sendable>: Readable, Sendable {
-  var currentTerm = 0, votedFor: NodeID?, log = RaftLog<Command>()
+  var currentTerm = 0
+  var votedFor: NodeID?
+  var log = RaftLog<Command>()
   var fields: [Field] {
     [
       Field(name: "term", value: .int(currentTerm)),
@@ -351,7 +372,8 @@ struct RaftEntry<Command: CustomStringConvertible & Sendable>: CustomStringConve
 
 /// A place in a log. Of two logs, that with the later end is more up-to-date (§5.4.1).
 struct LogPosition: Comparable, CustomStringConvertible, Sendable {
-  let term: Int, index: Int
+  let term: Int
+  let index: Int
   static func < (one: Self, other: Self) -> Bool { (one.term, one.index) < (other.term, other.index) }
   var description: String { "\(index) (term \(term))" }
 }
@@ -394,9 +416,12 @@ struct LogMark: Equatable, Sendable { var index = 0, digest: UInt64 = 0 }
 /// What an onlooker notes of a server, for the invariants and charts. The server does not act on it.
 struct RaftMeasures: Sendable {
   /// The terms in which it was elected.
-  var won: Set<Int> = [], lastWon: Int?
+  var won: Set<Int> = []
+  var lastWon: Int?
   /// The log of a leader after its last append; all that was ever applied here, with the term of that time.
-  var written = LogMark(), applied = LogMark(), appliedIn = 0
+  var written = LogMark()
+  var applied = LogMark()
+  var appliedIn = 0
   var elections = EachSecond()
 }
 

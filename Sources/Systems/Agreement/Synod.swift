@@ -99,7 +99,8 @@ struct Synod: System {
 
   /// A ballot with the value that is proposed in it.
   struct Proposal: Equatable, Sendable, CustomStringConvertible {
-    let ballot: Int, value: String
+    let ballot: Int
+    let value: String
     var description: String { "\(ballot):\(value)" }
   }
 
@@ -155,21 +156,28 @@ struct Synod: System {
     /// What a proposer does in its ballot.
     private enum Phase: Sendable { case none, prepare, accept(Proposal) }
 
-    let id: NodeID, proposers: [NodeID], acceptors: [NodeID]
+    let id: NodeID
+    let proposers: [NodeID]
+    let acceptors: [NodeID]
     fileprivate(set) var settings: Synod
     private(set) var disk: Disk
     private var wish: String?
     private var calls: [CallID] = []
     private var phase = Phase.none
     /// The acceptors that have agreed in this phase, and the newest proposal that they told.
-    private var agreed: [NodeID] = [], newest: Proposal?
+    private var agreed: [NodeID] = []
+    private var newest: Proposal?
     /// The acceptors that have refused this ballot, and the highest ballot that any of them spoke of.
-    private var refusing: [NodeID] = [], highest = 0
+    private var refusing: [NodeID] = []
+    private var highest = 0
     fileprivate private(set) var decision: String?
 
     init(id: NodeID, proposers: [NodeID], acceptors: [NodeID], settings: Synod, disk: Disk) {
-      (self.id, self.proposers, self.acceptors) = (id, proposers, acceptors)
-      (self.settings, self.disk) = (settings, disk)
+      self.id = id
+      self.proposers = proposers
+      self.acceptors = acceptors
+      self.settings = settings
+      self.disk = disk
     }
     fileprivate var majority: Int { acceptors.count / 2 + 1 }
     fileprivate var isWaiting: Bool { wish != nil && decision == nil }
@@ -231,7 +239,8 @@ struct Synod: System {
       _ proposal: Proposal, from proposer: NodeID, _ io: inout Effects<Self>
     ) {
       guard proposal.ballot >= disk.ballot else { return refuse(proposal.ballot, to: proposer, &io) }  // P1a
-      (disk.ballot, disk.accepted) = (proposal.ballot, proposal)
+      disk.ballot = proposal.ballot
+      disk.accepted = proposal
       if !disk.record.contains(proposal) { disk.record.append(proposal) }
       io.send(.accepted(proposal), to: proposer)
     }
@@ -262,9 +271,13 @@ struct Synod: System {
     /// Begins a ballot above all that it knows of. The first proposer has the odd ones.
     private mutating func begin(_ io: inout Effects<Self>) {
       let ballot = max(disk.ballot, highest)
-      let first = (proposers.firstIndex(of: id) ?? 0) + 1, count = proposers.count
+      let first = (proposers.firstIndex(of: id) ?? 0) + 1
+      let count = proposers.count
       disk.ballot = ballot < first ? first : first + ((ballot - first) / count + 1) * count
-      (phase, agreed, refusing, newest) = (.prepare, [], [], nil)
+      phase = .prepare
+      agreed = []
+      refusing = []
+      newest = nil
       ask(&io)
     }
     /// Asks the acceptors that have not agreed in this phase. Messages can be lost, so it does so again.
@@ -288,11 +301,13 @@ struct Synod: System {
       if let newest, value != wish {
         io.note("adopts \(value): \(newest) is the highest-ballot proposal in the promises")
       }
-      (phase, agreed) = (.accept(Proposal(ballot: disk.ballot, value: value)), [])
+      phase = .accept(Proposal(ballot: disk.ballot, value: value))
+      agreed = []
       ask(&io)
     }
     private mutating func learn(_ value: String, _ io: inout Effects<Self>) {
-      (decision, phase) = (value, .none)
+      decision = value
+      phase = .none
       io.cancel(.retry)
       io.note("learns that \(value) was chosen")
       for call in calls { io.reply(.text(value), to: call) }

@@ -77,7 +77,9 @@ struct TokenRing: System {
     private var calls: [CallID] = []
 
     init(next: NodeID, ring: TokenRing, disk: Disk) {
-      (self.next, self.ring, self.disk) = (next, ring, disk)
+      self.next = next
+      self.ring = ring
+      self.disk = disk
     }
 
     static let fields: [NodeField<Station>] = [

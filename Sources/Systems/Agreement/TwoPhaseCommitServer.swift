@@ -61,12 +61,14 @@ extension TwoPhaseCommit {
     }
     /// A transfer that the coordinator has begun and not ended. It is in memory, so a crash loses it.
     private struct Open: Sendable {
-      let call: CallID, transfer: Transfer
+      let call: CallID
+      let transfer: Transfer
       /// The branches that have said yes.
       var agreed: [NodeID] = []
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     var settings: TwoPhaseCommit
     var disk: Disk
     private var open: [Open] = []
@@ -78,7 +80,10 @@ extension TwoPhaseCommit {
     private(set) var waiting: [CallID] = []
 
     init(id: NodeID, nodes: [NodeID], settings: TwoPhaseCommit, disk: Disk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
     }
     private var coordinator: NodeID { nodes[0] }
     private var branches: [NodeID] { Array(nodes.dropFirst().prefix(2)) }

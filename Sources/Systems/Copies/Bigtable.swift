@@ -18,11 +18,15 @@ import Engine
 /// made shorter, tablets that are split, and the table by which clients find a tablet: a server that is
 /// asked for a row of another one asks the master.
 struct Bigtable: System {
-  var check = true, lease = Duration.seconds(2), replay = Duration.milliseconds(500)
+  var check = true
+  var lease = Duration.seconds(2)
+  var replay = Duration.milliseconds(500)
 
   static let tablets = ["a-d", "e-h", "i-l", "m-p", "q-t", "u-z"]
   static let servers = [NodeID(0), NodeID(1), NodeID(2)]
-  static let master = NodeID(3), chubby = NodeID(4), gfs = NodeID(5)
+  static let master = NodeID(3)
+  static let chubby = NodeID(4)
+  static let gfs = NodeID(5)
   static func tablet(of key: String) -> Int {
     let letter = Int(key.lowercased().utf8.first ?? 0) - Int(UInt8(ascii: "a"))
     return min(max(0, letter / 4), tablets.count - 1)
@@ -93,8 +97,10 @@ extension Bigtable {
   struct Owner: Equatable, Sendable { var server: NodeID, lock = 1, token = 1 }
   /// A tablet in the memory of its server, and the changes that are not in the log yet.
   struct Tablet: Sendable {
-    let place: Int, token: Int
-    var entries: [Entry] = [], waiting: [(entry: Entry, call: CallID)] = []
+    let place: Int
+    let token: Int
+    var entries: [Entry] = []
+    var waiting: [(entry: Entry, call: CallID)] = []
   }
 
   /// A server of tablets, the master, the lock service or the file system.
@@ -161,17 +167,25 @@ extension Bigtable {
     var settings: Bigtable
     private(set) var disk: Disk
     /// On a server: its tablets, those whose logs it has asked for or reads, and its lock with its end.
-    private(set) var serving: [Tablet] = [], asked: [Tablet] = [], reading: [Tablet] = []
-    private var lock = 0, leaseEnd = Instant.zero
+    private(set) var serving: [Tablet] = []
+    private(set) var asked: [Tablet] = []
+    private(set) var reading: [Tablet] = []
+    private var lock = 0
+    private var leaseEnd = Instant.zero
     /// On the lock service: when it has heard last of each server. On the master: the locks, and when.
-    private var heard: [Instant] = [], locks: [Int] = [], stamp = Instant.zero
+    private var heard: [Instant] = []
+    private var locks: [Int] = []
+    private var stamp = Instant.zero
     /// On the lock service: the time on the clock of each server when it renewed its lock last.
     private var stamps: [Instant?] = []
 
     init(id: NodeID, settings: Bigtable, disk: Disk, isFirst: Bool = false) {
-      (self.id, self.settings, self.disk) = (id, settings, disk)
+      self.id = id
+      self.settings = settings
+      self.disk = disk
       guard isFirst, servers.contains(id) else { return }
-      (lock, leaseEnd) = (1, .zero + settings.lease)
+      lock = 1
+      leaseEnd = .zero + settings.lease
       serving = tablets.indices.filter { disk.owners[$0].server == id }.map { Tablet(place: $0, token: 1) }
     }
 
@@ -191,7 +205,8 @@ extension Bigtable {
 
     mutating func start(_ io: inout Effects<Self>) {
       // Nobody knows how long the leases still run that were given before a crash.
-      (heard, stamps) = (servers.map { _ in io.monotonic }, servers.map { _ in nil })
+      heard = servers.map { _ in io.monotonic }
+      stamps = servers.map { _ in nil }
       wake(.heartbeat, &io)
     }
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
@@ -226,7 +241,8 @@ extension Bigtable {
       case .renewed(let number, let time): take(lock: number, time, &io)
       case .locks(let new, let time):
         guard time >= stamp else { return }
-        (locks, stamp) = (new, time)
+        locks = new
+        stamp = time
         assign(&io)
       case .serve(let rows, let token, let number): begin(rows.place, token, number, &io)
       case .open(let rows, let token):
@@ -254,11 +270,18 @@ extension Bigtable.Server {
   private mutating func checkLock(_ io: inout Effects<Self>) {
     guard settings.check, io.monotonic >= leaseEnd, !(serving + asked + reading).isEmpty else { return }
     io.note("stops serving its tablets: it has lost its lock")
-    (serving, asked, reading, lock) = ([], [], [], 0)
+    serving = []
+    asked = []
+    reading = []
+    lock = 0
   }
   private mutating func take(lock number: Int, _ time: Instant, _ io: inout Effects<Self>) {
     guard number >= lock else { return }
-    if number > lock, settings.check { (serving, asked, reading) = ([], [], []) }
+    if number > lock, settings.check {
+      serving = []
+      asked = []
+      reading = []
+    }
     (lock, leaseEnd) = (number, max(leaseEnd, time + settings.lease))
   }
 
@@ -315,7 +338,8 @@ extension Bigtable.Server {
   }
   private mutating func endReading(_ io: inout Effects<Self>) {
     if reading.isEmpty { return }
-    let tablet = reading.removeFirst(), name = Bigtable.tablets[tablet.place]
+    let tablet = reading.removeFirst()
+    let name = Bigtable.tablets[tablet.place]
     io.note("starts serving \(name) after replaying its log (writes: \(tablet.entries.count))")
     serving.removeAll { $0.place == tablet.place }
     serving.append(tablet)
@@ -417,7 +441,8 @@ extension Bigtable {
         FieldSchema("moves", .int, "how many times it has been reassigned"),
       ]
     ) { run in
-      let replicas = run.replicas, logs = replicas.logs
+      let replicas = run.replicas
+      let logs = replicas.logs
       return replicas.disk(of: master).owners.enumerated().map { place, owner in
         let process = replicas[owner.server.index].process
         let tablet = process?.serving.first { $0.place == place && $0.token == owner.token }

@@ -186,7 +186,9 @@ extension CRDT {
     }
     /// A state on its way; with `type counter`, only the likes that are new.
     struct Update: Sendable, CustomStringConvertible {
-      let type: DataType, counter: State, set: State
+      let type: DataType
+      let counter: State
+      let set: State
       var description: String {
         if case .counter(let count) = counter { return "+\(count)" }
         return (type.isSet ? set : counter).shown.description
@@ -195,7 +197,8 @@ extension CRDT {
     enum Timer: String, CaseIterable, NamedKinds { case send }
     struct Disk: Sendable {
       fileprivate let type: DataType
-      fileprivate var counter: State, set: State
+      fileprivate var counter: State
+      fileprivate var set: State
       /// With `type counter`, the likes that the others have not been told of.
       fileprivate var unsent = 0
       /// The numbers of the operations that were carried out here. A copy of a request must not count again.
@@ -215,12 +218,15 @@ extension CRDT {
       fileprivate var values: [Value] { [counter.value, set.value] }
     }
 
-    fileprivate let id: NodeID, nodes: [NodeID]
+    fileprivate let id: NodeID
+    fileprivate let nodes: [NodeID]
     fileprivate var settings: CRDT
     fileprivate(set) var disk: Disk
 
     fileprivate init(id: NodeID, nodes: [NodeID], settings: CRDT) {
-      (self.id, self.nodes, self.settings) = (id, nodes, settings)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
       disk = Disk(type: settings.type, replicas: nodes.count)
     }
 
@@ -235,7 +241,10 @@ extension CRDT {
     mutating func start(_ io: inout Effects<Self>) { io.setTimer(.send, after: settings.interval) }
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       var counter = disk.counter
-      if case .counter = counter { (counter, disk.unsent) = (.counter(disk.unsent), 0) }
+      if case .counter = counter {
+        counter = .counter(disk.unsent)
+        disk.unsent = 0
+      }
       io.broadcast(
         .update(Update(type: disk.type, counter: counter, set: disk.set)), to: nodes.filter { $0 != id })
       io.setTimer(.send, after: settings.interval)

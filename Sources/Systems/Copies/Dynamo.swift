@@ -19,7 +19,9 @@ import Engine
 /// Left out: nodes that join or leave, gossip about them, and Merkle trees, with which homes compare all
 /// keys.
 struct Dynamo: System {
-  var n = 3, r = 2, w = 2
+  var n = 3
+  var r = 2
+  var w = 2
   var handoff = true
   var context = true
   var timeout = Duration.milliseconds(100)
@@ -124,7 +126,8 @@ struct Dynamo: System {
 
   /// A cart as one write left it.
   struct Version: Versioned, CustomStringConvertible {
-    let key: String, items: [String]
+    let key: String
+    let items: [String]
     let clock: DottedVersionVector
     /// The number of the operation that wrote it. The protocol does not use it; checks do.
     let call: Int

@@ -45,7 +45,8 @@ extension Dynamo {
     }
     /// A request that waits for other nodes: first for R that tell their versions, then for W that store one.
     fileprivate struct Open: Sendable {
-      let call: CallID, request: Request
+      let call: CallID
+      let request: Request
       /// The versions that were read; then the one that is written.
       var versions: [Version] = []
       var isWriting = false
@@ -56,7 +57,8 @@ extension Dynamo {
       func hasAnswer(of node: NodeID) -> Bool { answers.contains { $0.node == node } }
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     var settings: Dynamo
     private(set) var disk: Disk
     private let ring: HashRing
@@ -64,7 +66,10 @@ extension Dynamo {
     private var isWaiting = false
 
     init(id: NodeID, nodes: [NodeID], settings: Dynamo, disk: Disk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
       ring = HashRing(nodes: nodes, virtualNodes: 8)
     }
     /// The first N nodes of the preference list of a cart.
@@ -137,7 +142,8 @@ extension Dynamo {
     private mutating func ask(
       _ node: NodeID, standingInFor home: NodeID?, _ place: Int, _ io: inout Effects<Self>
     ) {
-      let (request, key) = (open[place], open[place].request.cart)
+      let request = open[place]
+      let key = open[place].request.cart
       open[place].asked.append((node, home))
       switch (request.isWriting, node == id) {
       case (false, true): hear(disk.versions(of: key), from: id, for: place)
@@ -150,7 +156,8 @@ extension Dynamo {
     }
     /// Asks another node in place of each home that has not answered: the next one of the ring.
     private mutating func replaceSilent(_ place: Int, _ io: inout Effects<Self>) {
-      let (number, key) = (open[place].call.number, open[place].request.cart)
+      let number = open[place].call.number
+      let key = open[place].request.cart
       var isExhausted = false
       for home in homes(of: key) {
         let asked = open[place].asked.map(\.node)
@@ -173,7 +180,8 @@ extension Dynamo {
     }
     private mutating func proceed(_ io: inout Effects<Self>) {
       while let place = open.firstIndex(where: { !$0.isWriting && $0.answers.count >= settings.r }) {
-        let request = open[place], items = Set(request.versions.flatMap(\.items))
+        let request = open[place]
+        let items = Set(request.versions.flatMap(\.items))
         repair(request, &io)
         if case .read = request.request {
           io.reply(.list(items.ordered().map(Value.text)), to: request.call)
@@ -192,7 +200,8 @@ extension Dynamo {
       open.remove(at: place)
     }
     private mutating func write(_ items: [String], _ place: Int, _ io: inout Effects<Self>) {
-      let request = open[place], key = request.request.cart
+      let request = open[place]
+      let key = request.request.cart
       var context = KnownWrites(nodes: nodes.count)
       if settings.context { for version in request.versions { context.formUnion(version.clock.known) } }
       let number = disk.written.count { $0.key == key } + 1
@@ -209,7 +218,8 @@ extension Dynamo {
     }
     /// Sends the newest versions to the homes that told others (read repair).
     private mutating func repair(_ request: Open, _ io: inout Effects<Self>) {
-      let key = request.request.cart, homes = homes(of: key)
+      let key = request.request.cart
+      let homes = homes(of: key)
       for (node, versions) in request.answers where homes.contains(node) && versions != request.versions {
         if node == id {
           keep(request.versions, of: key, &io)
@@ -225,7 +235,8 @@ extension Dynamo {
       disk.versions(of: key).reduce(into: KnownWrites(nodes: nodes.count)) { $0.formUnion($1.clock.known) }
     }
     private mutating func keep(_ versions: [Version], of key: String, _ io: inout Effects<Self>) {
-      let old = disk.versions(of: key), new = (old + versions).latest
+      let old = disk.versions(of: key)
+      let new = (old + versions).latest
       guard new != old else { return }
       disk.carts.removeAll { $0.key == key }
       disk.carts.append(Cart(key: key, versions: new))

@@ -24,11 +24,17 @@ import Engine
 struct GFS: System {
   enum Placement: String, CaseIterable, Sendable { case any, racks }
   enum Repair: String, CaseIterable, Sendable { case number, fewest }
-  var placement = Placement.racks, repair = Repair.fewest, checksum = true
-  var copying = Duration.milliseconds(500), lease = Duration.seconds(2)
+  var placement = Placement.racks
+  var repair = Repair.fewest
+  var checksum = true
+  var copying = Duration.milliseconds(500)
+  var lease = Duration.seconds(2)
 
-  static let chunks = 1...24, copies = 3
-  static let servers = (0..<6).map(NodeID.init), master = NodeID(6), app = NodeID(7)
+  static let chunks = 1...24
+  static let copies = 3
+  static let servers = (0..<6).map(NodeID.init)
+  static let master = NodeID(6)
+  static let app = NodeID(7)
   /// Two servers stand in each rack.
   static func rack(of server: NodeID) -> Int { server.index / 2 + 1 }
   /// A number is that of a chunk. Any other name has a chunk as well, which it may share.
@@ -167,7 +173,8 @@ extension [Replica<GFS.Server>] {
 extension GFS {
   /// How many copies a chunk has that can be read, and what follows from that.
   fileprivate struct State {
-    let chunk: Int, signs: [Character]
+    let chunk: Int
+    let signs: [Character]
     var copies: Int { signs.count { $0 == "■" } }
     var word: String {
       switch copies {
@@ -227,9 +234,11 @@ extension GFS {
         FieldSchema("note", .text, "anything unusual about the server or its chunks"),
       ]
     ) { run in
-      let replicas = run.replicas, states = states(in: replicas)
+      let replicas = run.replicas
+      let states = states(in: replicas)
       let rows = servers.map { server -> [Value] in
-        let process = replicas[server.index].process, gets = process?.arriving.first?.place.chunk
+        let process = replicas[server.index].process
+        let gets = process?.arriving.first?.place.chunk
         let note = process == nil ? "down" : gets.map { "copying chunk \($0)" } ?? ""
         return [
           .node(server), .text("\(rack(of: server))"), .text(row(states.map { $0.signs[server.index] })),
@@ -246,7 +255,8 @@ extension GFS {
       .joined(separator: " ")
   }
   private static func sum(_ states: [State]) -> String {
-    let lost = states.count { $0.word == "lost" }, lacking = states.count { $0.copies < copies }
+    let lost = states.count { $0.word == "lost" }
+    let lacking = states.count { $0.copies < copies }
     return lost > 0 ? "\(lost) lost" : lacking > 0 ? "\(lacking) degraded" : "all have 3"
   }
 }

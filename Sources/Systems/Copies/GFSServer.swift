@@ -3,13 +3,15 @@ import Engine
 extension GFS {
   /// What a client has appended. The number of its operation tells equal records apart.
   struct Record: Hashable, Sendable, CustomStringConvertible {
-    let key: String, call: Int
+    let key: String
+    let call: Int
     var value: String
     var description: String { "\(key)=\(value)" }
   }
   /// A copy of a chunk on a disk.
   struct Copy: Sendable {
-    var version = 1, records: [Record] = []
+    var version = 1
+    var records: [Record] = []
     /// Whether a bit has flipped since it was written. A server learns this only from the checksum.
     var isDamaged = false
   }
@@ -90,7 +92,8 @@ extension GFS {
           let rows = places.filter { $0.version > 1 }.map { $0.fields.map(\.value) }
           return [Field(name: "changed", value: .table(rows))]
         }
-        let held = chunks.filter { self[$0] != nil }, records = held.flatMap { self[$0]?.records ?? [] }
+        let held = chunks.filter { self[$0] != nil }
+        let records = held.flatMap { self[$0]?.records ?? [] }
         return [
           Field(name: "chunks", value: .list(held.map(Value.int))),
           Field(name: "records", value: .list(records.map { .text($0.description) })),
@@ -101,8 +104,10 @@ extension GFS {
     struct Arrival: Sendable { var place: Place, records: [Record], calls: [Int?] }
     /// A request that the app has not answered yet. Old: since the last heartbeat.
     private struct Job: Sendable {
-      let request: Request, call: CallID
-      var tries = 0, isOld = false
+      let request: Request
+      let call: CallID
+      var tries = 0
+      var isOld = false
     }
 
     let id: NodeID
@@ -112,12 +117,18 @@ extension GFS {
     private var leaseEnd = Instant.zero
     private(set) var arriving: [Arrival] = []
     /// On the master: when it has heard last of each server, the time on the server's clock, and what it has.
-    private var heard: [Instant] = [], stamps: [Instant] = [], reports: [[Int]] = []
+    private var heard: [Instant] = []
+    private var stamps: [Instant] = []
+    private var reports: [[Int]] = []
     private var alive = servers
     /// On the app.
     private var jobs: [Job] = []
 
-    init(id: NodeID, settings: GFS, disk: Disk) { (self.id, self.settings, self.disk) = (id, settings, disk) }
+    init(id: NodeID, settings: GFS, disk: Disk) {
+      self.id = id
+      self.settings = settings
+      self.disk = disk
+    }
 
     static let fields: [NodeField<Server>] = [
       NodeField("copies", .int, "on a server: how many chunks are on its disk") { node in
@@ -140,7 +151,8 @@ extension GFS {
 
     mutating func start(_ io: inout Effects<Self>) {
       heard = servers.map { _ in io.monotonic }
-      (stamps, reports) = (servers.map { _ in .zero }, servers.map { _ in [] })
+      stamps = servers.map { _ in .zero }
+      reports = servers.map { _ in [] }
       wake(.heartbeat, &io)
     }
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
@@ -178,7 +190,8 @@ extension GFS {
         io.send(.found(place, readers: readers(of: place), call: call), to: sender)
       case .found(let place, let readers, let call): goOn(with: call, at: place, readers, &io)
       case .fetch(let chunk, let version, let call):
-        let copy = check(chunk, &io), isCurrent = (copy?.version ?? 0) >= version
+        let copy = check(chunk, &io)
+        let isCurrent = (copy?.version ?? 0) >= version
         io.send(.data(isCurrent ? copy?.records : nil, call: call), to: sender)
       case .data(let records, let call): read(records, for: call, &io)
       case .add(let record, let place): append(record, place, &io)
@@ -237,7 +250,8 @@ extension GFS.Server {
   }
   /// Sends the records to the next server of the chain. After the last one, the primary hears of it.
   private func pass(_ place: GFS.Place, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>) {
-    let chain = place.chain, next = (chain.firstIndex(of: id) ?? 0) + 1
+    let chain = place.chain
+    let next = (chain.firstIndex(of: id) ?? 0) + 1
     if next < chain.count {
       io.send(.store(place, records, call: call), to: chain[next])
     } else if let call {
@@ -256,7 +270,8 @@ extension GFS.Server {
     }
     let last = arriving[index]
     if (place.version, records.count) >= (last.place.version, last.records.count) {
-      (arriving[index].place, arriving[index].records) = (place, records)
+      arriving[index].place = place
+      arriving[index].records = records
     }
     if !last.calls.contains(call) { arriving[index].calls.append(call) }
   }
@@ -289,7 +304,8 @@ extension GFS.Server {
   }
   /// Takes dead servers out of the chain, because no record would get past them.
   private mutating func completeChain(of chunk: Int, _ io: inout Effects<Self>) {
-    let place = disk.places[chunk - 1], holders = readers(of: place)
+    let place = disk.places[chunk - 1]
+    let holders = readers(of: place)
     let joining = place.joining.flatMap { alive.contains($0) ? $0 : nil }
     if holders.isEmpty || holders == place.holders && joining == place.joining { return }
     change(chunk, to: holders, joining: joining, &io)
@@ -299,7 +315,9 @@ extension GFS.Server {
   ) {
     // An older report must not hide a newer one.
     guard time >= stamps[server.index] else { return }
-    (heard[server.index], stamps[server.index], reports[server.index]) = (io.monotonic, time, versions)
+    heard[server.index] = io.monotonic
+    stamps[server.index] = time
+    reports[server.index] = versions
     io.send(.lease(at: time), to: server)
     for place in disk.places {
       let version = versions[place.chunk - 1]
@@ -348,7 +366,8 @@ extension GFS.Server {
   }
   /// The server with the fewest chunks, in another rack if there is one (4.2).
   private func target(besides holders: [NodeID]) -> NodeID? {
-    let free = alive.filter { !holders.contains($0) }, racks = Set(holders.map(GFS.rack(of:)))
+    let free = alive.filter { !holders.contains($0) }
+    let racks = Set(holders.map(GFS.rack(of:)))
     let apart = free.filter { settings.placement == .any || !racks.contains(GFS.rack(of: $0)) }
     let loads = GFS.servers.map { server in disk.places.count { $0.chain.contains(server) } }
     return (apart.isEmpty ? free : apart).min { loads[$0.index] < loads[$1.index] }
@@ -359,7 +378,8 @@ extension GFS.Server {
 
 extension GFS.Server {
   private func ask(_ job: Job, _ io: inout Effects<Self>) {
-    let chunk = GFS.chunk(of: job.request.key ?? ""), isAppend = job.request.effect == .write
+    let chunk = GFS.chunk(of: job.request.key ?? "")
+    let isAppend = job.request.effect == .write
     io.send(.find(chunk: chunk, call: job.call.number, append: isAppend), to: GFS.master)
   }
   /// Repeats what has no answer since the last heartbeat.

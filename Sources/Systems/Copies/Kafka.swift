@@ -26,12 +26,20 @@ import Engine
 struct Kafka: System {
   enum Acks: String, CaseIterable, Sendable { case zero, one, all }
   enum Commit: String, CaseIterable, Sendable { case before, after, together }
-  var acks = Acks.all, minInSync = 2, unclean = false, timeout = Duration.seconds(1)
-  var commit = Commit.together, idempotency = false
+  var acks = Acks.all
+  var minInSync = 2
+  var unclean = false
+  var timeout = Duration.seconds(1)
+  var commit = Commit.together
+  var idempotency = false
   var brokerEpochs = true
 
-  static let partitions = 2, brokers = [NodeID(0), NodeID(1), NodeID(2)], controller = NodeID(3)
-  static let consumers = [NodeID(4), NodeID(5)], bank = NodeID(6), nodes = bank.index + 1
+  static let partitions = 2
+  static let brokers = [NodeID(0), NodeID(1), NodeID(2)]
+  static let controller = NodeID(3)
+  static let consumers = [NodeID(4), NodeID(5)]
+  static let bank = NodeID(6)
+  static let nodes = bank.index + 1
   /// Records with the same key go to the same partition.
   static func partition(of key: String) -> Int { key.utf8.reduce(0) { $0 + Int($1) } % partitions }
 
@@ -146,7 +154,8 @@ extension Kafka {
           "skipped", .bool, "whether it was skipped while a later record in its partition was processed"),
       ]
     ) { run in
-      let replicas = run.replicas, lines = replicas[bank].lines
+      let replicas = run.replicas
+      let lines = replicas[bank].lines
       return (0..<partitions).flatMap { partition in
         replicas.records(of: partition).enumerated().map { place, record in
           let booked = lines.indices.filter { lines[$0].record.call == record.call }
@@ -171,7 +180,8 @@ extension Kafka {
     ) { run in
       let replicas = run.replicas
       return (0..<partitions).flatMap { partition -> [[Value]] in
-        let state = replicas.state(of: partition), end = replicas.records(of: partition).count
+        let state = replicas.state(of: partition)
+        let end = replicas.records(of: partition).count
         let isTogether = run.system.commit == .together
         var marks = [
           ("HW", brokers.map { replicas[$0].logs[partition].watermark }.max() ?? 0),
@@ -182,7 +192,8 @@ extension Kafka {
           ),
         ]
         for broker in brokers where broker != state.leader {
-          let count = replicas[broker].logs[partition].records.count, isOut = !state.inSync.contains(broker)
+          let count = replicas[broker].logs[partition].records.count
+          let isOut = !state.inSync.contains(broker)
           if count < end || isOut { marks.append((run.roster.name(broker) + (isOut ? " out" : ""), count)) }
         }
         return marks.map { [.int(partition), .text($0.0), .int(min($0.1, end))] }

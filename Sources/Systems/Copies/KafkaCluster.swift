@@ -52,9 +52,11 @@ extension Kafka {
 
   /// What the controller has decided, and the offsets that consumers have committed.
   struct Cluster: Sendable {
-    var change = 1, generation = 1
+    var change = 1
+    var generation = 1
     var partitions = (0..<Kafka.partitions).map { Leadership(leader: brokers[$0], inSync: brokers) }
-    var readers = consumers, offsets = Array(repeating: 0, count: Kafka.partitions)
+    var readers = consumers
+    var offsets = Array(repeating: 0, count: Kafka.partitions)
     var registrations = brokers.map { _ in Registration() }
 
     /// The share of a consumer.

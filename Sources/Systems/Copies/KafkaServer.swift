@@ -4,7 +4,9 @@ extension Kafka {
   /// What a client has sent, and the epoch of the leader that took it. The number of its operation tells
   /// equal records apart.
   struct Record: Hashable, Sendable, CustomStringConvertible {
-    let key: String, value: String, call: Int
+    let key: String
+    let value: String
+    let call: Int
     var epoch = 0
     var description: String { "\(key)=\(value)" }
   }
@@ -80,21 +82,26 @@ extension Kafka {
     /// What a leader knows of a node that fetches from it. Open: the node waits for something new.
     struct Fetch: Sendable {
       var caughtUp: Instant
-      var from = -1, watermark = 0, isOpen = false
+      var from = -1
+      var watermark = 0
+      var isOpen = false
     }
     struct Pending: Sendable { let call: CallID, partition: Int, index: Int }
     enum Step: Sendable { case fetch, post, commit }
     /// What a consumer does in a partition, with the record at this index. Old: since the last heartbeat.
     struct Reading: Sendable {
       var index: Int
-      var step = Step.fetch, record: Record? = nil, isOld = false
+      var step = Step.fetch
+      var record: Record? = nil
+      var isOld = false
     }
 
     let id: NodeID
     var settings: Kafka
     private(set) var disk: Disk
     /// On a leader: who fetches, by partition and node, and which clients wait for the high watermark.
-    private var fetches: [[Fetch]] = [], pending: [Pending] = []
+    private var fetches: [[Fetch]] = []
+    private var pending: [Pending] = []
     private var readings: [Reading?] = Array(repeating: nil, count: partitions)
     /// On the controller: when it has heard last of each node.
     private var heard: [Instant] = []
@@ -104,7 +111,9 @@ extension Kafka {
     private var incarnation: Int?
 
     init(id: NodeID, settings: Kafka, _ power: PowerOn<Disk>) {
-      (self.id, self.settings, disk) = (id, settings, Disk())
+      self.id = id
+      self.settings = settings
+      disk = Disk()
       switch power {
       case .first: incarnation = 0
       case .restart(let saved): disk = saved
@@ -217,7 +226,8 @@ extension Kafka {
     // MARK: A broker that leads
 
     private mutating func take(_ record: Record, _ call: CallID, _ io: inout Effects<Self>) {
-      let partition = Kafka.partition(of: record.key), state = cluster.partitions[partition]
+      let partition = Kafka.partition(of: record.key)
+      let state = cluster.partitions[partition]
       guard leads.contains(partition) else {
         if let leader = state.leader, leader != id { io.send(.forward(record, call), to: leader) }
         return
@@ -239,11 +249,13 @@ extension Kafka {
     private mutating func follow(
       _ fetch: Fetch, after: Int, _ partition: Int, by follower: NodeID, _ io: inout Effects<Self>
     ) {
-      let records = disk.logs[partition].records, from = fetch.from
+      let records = disk.logs[partition].records
+      let from = fetch.from
       if from > 0, from > records.count || records[from - 1].epoch != after {
         // The end of the last epoch that both may have (KIP-101).
         let end = records.lastIndex { $0.epoch <= after }.map { $0 + 1 } ?? 0
-        let epoch = cluster.partitions[partition].epoch, to = min(end, from - 1)
+        let epoch = cluster.partitions[partition].epoch
+        let to = min(end, from - 1)
         return io.send(
           .truncate(to: to, partition: partition, from: from, after: after, epoch: epoch), to: follower)
       }
@@ -255,7 +267,8 @@ extension Kafka {
     }
     /// Moves the high watermark to what all in-sync replicas have, and answers who waits for that.
     private mutating func advance(_ partition: Int, _ io: inout Effects<Self>) {
-      let records = disk.logs[partition].records, state = cluster.partitions[partition]
+      let records = disk.logs[partition].records
+      let state = cluster.partitions[partition]
       // A replica that may be in sync soon counts as well, because the controller may let it lead.
       let ends = (state.inSync + disk.proposals[partition]).map {
         $0 == id ? records.count : fetches[partition][$0.index].from
@@ -268,7 +281,8 @@ extension Kafka {
       for item in pending where isDone(item) { io.reply(.none, to: item.call) }
       pending.removeAll(where: isDone)
       for (place, fetch) in fetches[partition].enumerated() where fetch.isOpen {
-        let isFollower = place < brokers.count, end = isFollower ? records.count : watermark
+        let isFollower = place < brokers.count
+        let end = isFollower ? records.count : watermark
         guard end > fetch.from || isFollower && watermark > fetch.watermark else { continue }
         fetches[partition][place].isOpen = false
         io.send(
@@ -282,8 +296,8 @@ extension Kafka {
       let state = cluster.partitions[partition]
       let least = max(disk.logs[partition].watermark, disk.starts[partition])
       let fit = brokers.filter { broker in
-        let fetch = fetches[partition][broker.index],
-          isFresh = io.monotonic - fetch.caughtUp < settings.timeout
+        let fetch = fetches[partition][broker.index]
+        let isFresh = io.monotonic - fetch.caughtUp < settings.timeout
         return broker == id || isFresh && (state.inSync.contains(broker) || fetch.from >= least)
       }
       // A proposal stays until it is answered, because the controller may have carried it out (KIP-497).
@@ -296,7 +310,8 @@ extension Kafka {
     // MARK: A broker that follows
 
     private func fetch(_ partition: Int, _ io: inout Effects<Self>) {
-      let log = disk.logs[partition], state = cluster.partitions[partition]
+      let log = disk.logs[partition]
+      let state = cluster.partitions[partition]
       guard let leader = state.leader, leader != id, !mustRegister else { return }
       let after = log.records.last?.epoch ?? 0
       io.send(
@@ -434,11 +449,13 @@ extension Kafka {
         }
         if state == cluster.partitions[partition] { continue }
         state.version += 1
-        (disk.cluster.partitions[partition], isChanged) = (state, true)
+        disk.cluster.partitions[partition] = state
+        isChanged = true
       }
       let readers = consumers.filter(alive.contains)
       if readers != cluster.readers {
-        (disk.cluster.readers, isChanged) = (readers, true)
+        disk.cluster.readers = readers
+        isChanged = true
         disk.cluster.generation += 1
       }
       if isChanged { tellAll(&io) }

@@ -109,7 +109,8 @@ struct PrimaryBackup: System {
   }
   /// A write. The number of its operation tells equal values apart.
   struct Entry: Equatable, Sendable, CustomStringConvertible {
-    let value: String, call: Int
+    let value: String
+    let call: Int
     var description: String { value }
   }
 }
@@ -160,13 +161,19 @@ extension PrimaryBackup {
     private(set) var disk: Disk
     fileprivate private(set) var pending: [Pending] = []
     /// What the backup has confirmed in this epoch.
-    private var held = 0, heard = 0, isConfirmed = false
+    private var held = 0
+    private var heard = 0
+    private var isConfirmed = false
     /// How many entries were sent in this epoch.
     private var sent = 0
-    private var round = 0, isWaiting = false, isCollecting = false
+    private var round = 0
+    private var isWaiting = false
+    private var isCollecting = false
 
     init(other: NodeID, settings: PrimaryBackup, disk: Disk) {
-      (self.other, self.settings, self.disk) = (other, settings, disk)
+      self.other = other
+      self.settings = settings
+      self.disk = disk
     }
     private var isPrimary: Bool { disk.role == .primary }
 
@@ -318,8 +325,11 @@ extension PrimaryBackup {
     private mutating func takeOver(_ call: CallID, _ io: inout Effects<Self>) {
       guard disk.isPaired else { return io.reply(.text("may be missing writes"), to: call, .refused) }
       disk.epoch += 1
-      (disk.role, disk.isPaired) = (.primary, false)
-      (held, heard, isConfirmed) = (0, 0, false)
+      disk.role = .primary
+      disk.isPaired = false
+      held = 0
+      heard = 0
+      isConfirmed = false
       io.note("takes over as primary (writes in its log: \(disk.log.count))")
       io.reply(.none, to: call)
       sendLog(&io)
@@ -328,7 +338,10 @@ extension PrimaryBackup {
     private mutating func follow(_ epoch: Int, _ entries: [Entry], _ io: inout Effects<Self>) {
       let lost = disk.log.count { !entries.contains($0) }
       io.note("becomes \(other)'s backup\(lost > 0 ? " and discards \(lost) of its writes" : "")")
-      (disk.epoch, disk.role, disk.isPaired, disk.log) = (epoch, .backup, false, entries)
+      disk.epoch = epoch
+      disk.role = .backup
+      disk.isPaired = false
+      disk.log = entries
       for item in pending {
         // What the new primary does not hold by now, it will never take.
         let isKept = !item.isRead && entries.contains { $0.call == item.call.number }

@@ -20,7 +20,9 @@ import Engine
 /// Left out: read repair, the choice of another leader, and the order that a leader gives to the writes.
 struct QuorumKV: System {
   enum Reads: String, CaseIterable, Sendable { case quorum, leader, any }
-  var n = 3, w = 2, r = 2
+  var n = 3
+  var w = 2
+  var r = 2
   var reads = Reads.quorum
   var retry = Duration.milliseconds(500)
 
@@ -94,14 +96,16 @@ struct QuorumKV: System {
     enum Timer: String, CaseIterable, NamedKinds { case retry }
     /// A request that waits for other nodes.
     fileprivate struct Open: Sendable {
-      let call: CallID, effect: Operation.Effect
+      let call: CallID
+      let effect: Operation.Effect
       /// The value that is written, or the newest that was told.
       var value: StampedValue
       /// The nodes that have stored the write, or answered the read.
       var backers: [NodeID] = []
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate(set) var settings: QuorumKV
     private(set) var disk: StampedDisk
     fileprivate private(set) var open: [Open] = []
@@ -112,7 +116,10 @@ struct QuorumKV: System {
     private var isWaiting = false
 
     init(id: NodeID, nodes: [NodeID], settings: QuorumKV, disk: StampedDisk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
       owed = nodes.map { $0 == id ? [] : disk.values }
     }
     private var peers: [NodeID] { nodes.filter { $0 != id } }

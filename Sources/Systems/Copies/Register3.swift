@@ -98,7 +98,8 @@ struct Register3: System {
     typealias Disk = StampedDisk
     /// A request that waits for a majority, in the first round or in the second.
     fileprivate struct Open: Sendable {
-      let call: CallID, request: KeyValueRequest
+      let call: CallID
+      let request: KeyValueRequest
       /// In the first round, the newest version that was told; in the second, the one that is stored.
       var version: StampedValue
       var isStoring = false
@@ -106,7 +107,8 @@ struct Register3: System {
       var backers: [NodeID]
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate(set) var settings: Register3
     private(set) var disk: Disk
     fileprivate private(set) var open: [Open] = []
@@ -117,7 +119,10 @@ struct Register3: System {
     private var isWaiting = false
 
     init(id: NodeID, nodes: [NodeID], settings: Register3, disk: Disk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
       owed = nodes.map { $0 == id ? [] : disk.values }
     }
     private var peers: [NodeID] { nodes.filter { $0 != id } }

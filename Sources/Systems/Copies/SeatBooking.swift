@@ -172,20 +172,25 @@ struct SeatBooking: System {
     }
     /// A request that has no answer yet.
     fileprivate struct Open: Sendable {
-      let call: CallID, claim: Claim
+      let call: CallID
+      let claim: Claim
       var step: Step
     }
     /// What the server asks next for a passenger.
     fileprivate enum Step { case check, claim, cancel }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate(set) var settings: SeatBooking
     private(set) var disk: Disk
     fileprivate private(set) var open: [Open] = []
     private var saw: String?
 
     init(id: NodeID, nodes: [NodeID], settings: SeatBooking, disk: Disk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
     }
     /// The node whose list decides.
     private var keeper: NodeID { settings.mode == .perRegion ? id : nodes[0] }

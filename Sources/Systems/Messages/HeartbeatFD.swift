@@ -143,7 +143,9 @@ struct HeartbeatFD: System {
 
 /// A suspicion as the monitor records it, with times of its own clock.
 struct Suspicion: Sendable {
-  let node: NodeID, heard: Instant, began: Instant
+  let node: NodeID
+  let heard: Instant
+  let began: Instant
   var ended: Instant?
 
   fileprivate var row: [Value] {
@@ -207,19 +209,25 @@ extension HeartbeatFD {
     let id: NodeID
     /// The node that receives the heartbeats; nil for the monitor itself.
     let monitor: NodeID?
-    private let watched: [NodeID], isLast: Bool
+    private let watched: [NodeID]
+    private let isLast: Bool
     fileprivate(set) var settings: HeartbeatFD
     private(set) var disk: Disk
     fileprivate private(set) var watches: [Watch] = []
-    private var sent = 0, isBusy = false
+    private var sent = 0
+    private var isBusy = false
     /// The monitor's clock at its last event.
     private var looked = Instant.zero
 
     init(
       id: NodeID, monitor: NodeID?, watched: [NodeID], isLast: Bool, settings: HeartbeatFD, disk: Disk
     ) {
-      (self.id, self.monitor, self.watched, self.isLast) = (id, monitor, watched, isLast)
-      (self.settings, self.disk) = (settings, disk)
+      self.id = id
+      self.monitor = monitor
+      self.watched = watched
+      self.isLast = isLast
+      self.settings = settings
+      self.disk = disk
     }
 
     static let fields: [NodeField<Peer>] = [

@@ -70,7 +70,8 @@ struct PingStream: System {
     private(set) var sent: [Int] = []
     private(set) var received: [Int] = []
     /// The end of the stream that is on this node. The other one is nil.
-    fileprivate private(set) var source: StreamSource?, sink: StreamSink?
+    fileprivate private(set) var source: StreamSource?
+    fileprivate private(set) var sink: StreamSink?
 
     init(receiver: NodeID?, stream: PingStream) {
       self.receiver = receiver

@@ -163,7 +163,9 @@ struct QueueServer: System {
     private(set) var server: Server?
 
     init(disk: Disk, clients: Callers? = nil, server: Server? = nil) {
-      (self.disk, self.clients, self.server) = (disk, clients, server)
+      self.disk = disk
+      self.clients = clients
+      self.server = server
     }
     fileprivate mutating func adjust(_ settings: QueueServer) {
       clients?.settings = settings

@@ -4,7 +4,10 @@ extension QueueServer {
   /// The server, with its queue and the one request that it works on.
   struct Server: Sendable {
     struct Job: Sendable {
-      let number: Int, caller: NodeID, arrived: Int64, timeout: Int64
+      let number: Int
+      let caller: NodeID
+      let arrived: Int64
+      let timeout: Int64
     }
     var settings: QueueServer
     private(set) var queue = Deque<Job>()
@@ -15,7 +18,8 @@ extension QueueServer {
     private var isRefusing = false
     /// How many requests in a row it refused that had arrived while it was frozen.
     private var refusedLate = 0
-    private var sent = SlidingWindowCounter(), clock: Int64 = 0
+    private var sent = SlidingWindowCounter()
+    private var clock: Int64 = 0
     /// The length of the queue over time.
     private(set) var lengths = EachSecond()
 
@@ -28,7 +32,10 @@ extension QueueServer {
     var tone: Tone { isFull ? .bad : isBusy ? .strong : .plain }
 
     mutating func start(_ io: Effects<Participant>) { lengths.rest(until: io.clock.microseconds) }
-    mutating func keepMeasures(of last: Server) { (lengths, refused) = (last.lengths, last.refused) }
+    mutating func keepMeasures(of last: Server) {
+      lengths = last.lengths
+      refused = last.refused
+    }
 
     mutating func receive(
       _ message: Participant.Message, from sender: NodeID, _ io: inout Effects<Participant>
@@ -66,7 +73,8 @@ extension QueueServer {
         let waited = clock - job.arrived
         // A request that has almost reached its timeout would be answered too late.
         if settings.dropLate, waited >= job.timeout / 10 * 9 { continue }
-        (current, lastWait) = (job, max(0, waited))
+        current = job
+        lastWait = max(0, waited)
         let mean = Duration.microseconds(1_000_000 / Int64(settings.capacity))
         return io.setTimer(
           .done, after: settings.work == .fixed ? mean : io.random.exponential(mean: mean))
@@ -89,7 +97,8 @@ extension QueueServer {
     let server: NodeID
     var settings: QueueServer
     /// Each has its own random stream, so that callers arrive at the same times under all settings.
-    private var arrivals = Random(seed: 0, stream: ""), jitter = Random(seed: 0, stream: "")
+    private var arrivals = Random(seed: 0, stream: "")
+    private var jitter = Random(seed: 0, stream: "")
     /// The tries in the order of their numbers, from `firstNumber` on. Tries that are over are
     /// removed only at the front.
     private var tries = Deque<Try>()
@@ -99,13 +108,23 @@ extension QueueServer {
     private(set) var bucket = RetryBudget()
     private var isOutOfTokens = false
 
-    private(set) var callers = 0, answered = 0, givenUp = 0, open = 0
-    private(set) var retries = 0, late = 0
+    private(set) var callers = 0
+    private(set) var answered = 0
+    private(set) var givenUp = 0
+    private(set) var open = 0
+    private(set) var retries = 0
+    private(set) var late = 0
     private var arrived = SlidingWindowCounter()
-    private(set) var inTime = SlidingWindowCounter(), clock: Int64 = 0
-    private(set) var offered = EachSecond(), goodput = EachSecond(), wasted = EachSecond()
+    private(set) var inTime = SlidingWindowCounter()
+    private(set) var clock: Int64 = 0
+    private(set) var offered = EachSecond()
+    private(set) var goodput = EachSecond()
+    private(set) var wasted = EachSecond()
 
-    init(_ settings: QueueServer, server: NodeID) { (self.settings, self.server) = (settings, server) }
+    init(_ settings: QueueServer, server: NodeID) {
+      self.settings = settings
+      self.server = server
+    }
 
     var answers: Int { inTime.count(at: clock) }
     /// The number of callers whose outcome is known, or who are still trying.
@@ -114,7 +133,10 @@ extension QueueServer {
     var isWellServed: Bool { answers * 2 > arrived.count(at: clock) }
 
     mutating func keepMeasures(of last: Callers) {
-      (offered, goodput, wasted, late) = (last.offered, last.goodput, last.wasted, last.late)
+      offered = last.offered
+      goodput = last.goodput
+      wasted = last.wasted
+      late = last.late
     }
     mutating func start(_ disk: inout Participant.Disk, _ io: inout Effects<Participant>) {
       func stream() -> Random {

@@ -136,13 +136,17 @@ struct RPC: System {
       var kind: Int { 0 }
     }
     struct Entry: Equatable, Sendable {
-      let order: String, amount: Int, at: Instant
+      let order: String
+      let amount: Int
+      let at: Instant
       /// The number of the client's call, which all tries share.
       let key: Int
     }
     /// A key that was served, with the balance that was the answer.
     struct Known: Equatable, Sendable {
-      let key: Int, at: Instant, balance: Int
+      let key: Int
+      let at: Instant
+      let balance: Int
     }
     struct Disk: Sendable, Readable {
       var balance: Int
@@ -172,7 +176,10 @@ struct RPC: System {
     /// The payments that are applied and not answered yet. They are in memory, so a crash loses them.
     fileprivate private(set) var open: [(call: CallID, known: Known)] = []
 
-    init(bank: RPC, disk: Disk) { (self.bank, self.disk) = (bank, disk) }
+    init(bank: RPC, disk: Disk) {
+      self.bank = bank
+      self.disk = disk
+    }
 
     static let fields: [NodeField<Server>] = [
       NodeField("balance", .int, "the remaining balance") { .int($0.disk.balance) },

@@ -166,7 +166,8 @@ struct ReplicatedKV: System {
       }
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate(set) var store: ReplicatedKV
     private(set) var disk: Disk
     /// On the leader: the number of entries that each replica has confirmed.
@@ -181,7 +182,10 @@ struct ReplicatedKV: System {
 
     /// - Parameter held: The number of entries that the leader assumes every replica to hold.
     init(id: NodeID, nodes: [NodeID], store: ReplicatedKV, disk: Disk, held: Int = 0) {
-      (self.id, self.nodes, self.store, self.disk) = (id, nodes, store, disk)
+      self.id = id
+      self.nodes = nodes
+      self.store = store
+      self.disk = disk
       self.held = nodes.map { _ in held }
       hasNews = held == 0
     }

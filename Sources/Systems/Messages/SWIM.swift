@@ -24,7 +24,8 @@ struct SWIM: System {
   var refute = true
 
   /// The time between two pings of a member, and how long it waits before it asks others.
-  static let period = Duration.milliseconds(500), patience = Duration.milliseconds(150)
+  static let period = Duration.milliseconds(500)
+  static let patience = Duration.milliseconds(150)
   /// The most rumors in one message.
   static let mostRumors = 6
   /// How often a member passes on a rumor: three times the decimal logarithm of the members, rounded up.
@@ -76,7 +77,8 @@ struct SWIM: System {
     Metric<SWIM>(
       "wrongly_dead", .int, "live members that another member considers dead", god: true
     ) { run in
-      let members = run.replicas.compactMap(\.process), running = Set(members.map(\.id))
+      let members = run.replicas.compactMap(\.process)
+      let running = Set(members.map(\.id))
       return .int(Set(members.flatMap(\.dead)).intersection(running).count)
     },
   ]
@@ -134,19 +136,23 @@ struct SWIM: System {
   /// What a member holds of another. The later case wins where the incarnation is the same: section 4.2.
   enum State: Sendable, Comparable { case alive, suspected, dead }
   struct Opinion: Sendable {
-    fileprivate(set) var state = State.alive, incarnation = 0
+    fileprivate(set) var state = State.alive
+    fileprivate(set) var incarnation = 0
     /// By the clock of the member that holds it.
     fileprivate(set) var since = Instant.zero
   }
   struct Rumor: Sendable {
-    let member: NodeID, state: State, incarnation: Int
+    let member: NodeID
+    let state: State
+    let incarnation: Int
     fileprivate func overrides(_ opinion: Opinion) -> Bool {
       (incarnation, state) > (opinion.incarnation, opinion.state)
     }
   }
   /// What every ping and every answer carries along: the sender's own incarnation, and rumors about others.
   struct News: Sendable, Readable {
-    let incarnation: Int, rumors: [Rumor]
+    let incarnation: Int
+    let rumors: [Rumor]
     var fields: [Field] {
       let words = rumors.map { Value.list([.node($0.member), .text("\($0.state)"), .int($0.incarnation)]) }
       return [Field(name: "incarnation", value: .int(incarnation))]
@@ -184,15 +190,18 @@ struct SWIM: System {
       }
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate(set) var settings: SWIM {
       didSet { if settings.detector != oldValue.detector { (heard, asked) = ([], nil) } }
     }
     /// What it holds of each member; of itself, its own incarnation.
     fileprivate private(set) var opinions: [Opinion]
-    private(set) var suspects: [NodeID] = [], dead: [NodeID] = []
+    private(set) var suspects: [NodeID] = []
+    private(set) var dead: [NodeID] = []
     /// The others that are not dead in the order of its pings, and how many of them had their turn.
-    private var turns: [NodeID], turn: Int
+    private var turns: [NodeID]
+    private var turn: Int
     /// Whom it has pinged in this round, until the answer comes.
     private var asked: NodeID?
     private var round = 0
@@ -203,7 +212,9 @@ struct SWIM: System {
     fileprivate private(set) var sent = EachSecond()
 
     init(id: NodeID, nodes: [NodeID], settings: SWIM) {
-      (self.id, self.nodes, self.settings) = (id, nodes, settings)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
       opinions = nodes.map { _ in Opinion() }
       turns = nodes.filter { $0 != id }
       turn = turns.count
@@ -355,7 +366,8 @@ struct SWIM: System {
     }
     /// Changes its opinion.
     private mutating func hold(_ rumor: Rumor, _ io: inout Effects<Self>) {
-      let member = rumor.member, before = opinions[member.index].state
+      let member = rumor.member
+      let before = opinions[member.index].state
       opinions[member.index] = Opinion(
         state: rumor.state, incarnation: rumor.incarnation, since: io.monotonic)
       if before == .suspected { io.cancel(.verdict(member)) }
@@ -384,7 +396,8 @@ struct SWIM: System {
       if heard.isEmpty { heard = nodes.map { _ in io.monotonic } }
       for member in nodes where member != id {
         send(.heartbeat, to: member, &io)
-        let opinion = opinions[member.index], silence = io.monotonic - heard[member.index]
+        let opinion = opinions[member.index]
+        let silence = io.monotonic - heard[member.index]
         if opinion.state == .dead || silence <= SWIM.period * 2 + settings.suspicion { continue }
         io.note("declares \(member) dead: silent for \(silence)")
         hold(Rumor(member: member, state: .dead, incarnation: opinion.incarnation), &io)

@@ -90,8 +90,10 @@ extension Simulation<TwoGenerals> {
   fileprivate var dawns: (count: Int, alone: Int, victories: Int) {
     let decisions = replicas.prefix(2).compactMap(\.disk?.decisions)
     guard decisions.count == 2 else { return (0, 0, 0) }
-    let (a, b) = (decisions[0], decisions[1]), count = min(a.count, b.count)
-    let both = a.attacks(with: b), alone = a.differences(from: b)
+    let (a, b) = (decisions[0], decisions[1])
+    let count = min(a.count, b.count)
+    let both = a.attacks(with: b)
+    let alone = a.differences(from: b)
     return (count, alone, both)
   }
 }
@@ -130,7 +132,8 @@ extension TwoGenerals {
     /// The position of a message in the exchange.
     struct Errand: Equatable, Sendable, Readable {
       /// Counted from 0; and which message of that night it is, the plan being 1.
-      let night: Int, number: Int
+      let night: Int
+      let number: Int
       var fields: [Field] { [Field(name: "step", value: .int(number))] }
     }
     enum Message: NamedKinds {
@@ -149,9 +152,11 @@ extension TwoGenerals {
     enum Timer: String, CaseIterable, NamedKinds { case dawn, dusk }
     struct Disk: Sendable, Readable {
       /// Which night it is, counted from 0, and when it began, on this general's clock.
-      var night = 0, dusk = Instant.zero
+      var night = 0
+      var dusk = Instant.zero
       /// The last message of this night that was received, and the last received or sent; 0 is none.
-      var heard = 0, handled = 0
+      var heard = 0
+      var handled = 0
       /// Whether the general attacks at this dawn; nil before it.
       var decision: Bool?
       var decisions = Decisions()
@@ -172,7 +177,10 @@ extension TwoGenerals {
     private(set) var disk: Disk
 
     init(isFirst: Bool, other: NodeID?, war: TwoGenerals, disk: Disk) {
-      (self.isFirst, self.other, self.war, self.disk) = (isFirst, other, war, disk)
+      self.isFirst = isFirst
+      self.other = other
+      self.war = war
+      self.disk = disk
     }
     /// The depth of knowledge. It begins at 1 for g1, because the plan is its own.
     var knows: Int { isFirst ? max(1, disk.heard) : disk.heard }
@@ -207,7 +215,9 @@ extension TwoGenerals {
       case .dusk:
         guard disk.decision != nil, disk.night + 1 < war.nights else { return }
         disk.night += 1
-        (disk.heard, disk.handled, disk.decision) = (0, 0, nil)
+        disk.heard = 0
+        disk.handled = 0
+        disk.decision = nil
         disk.dusk = io.clock
         beginNight(&io)
       }
@@ -244,7 +254,8 @@ extension TwoGenerals {
     private mutating func decide(_ io: inout Effects<Self>) {
       let rule = isFirst ? war.g1Rule : war.g2Rule
       if let message = rule.message(of: war.k) {
-        let isHandled = disk.handled >= message, isSender = isFirst == (message % 2 == 1)
+        let isHandled = disk.handled >= message
+        let isSender = isFirst == (message % 2 == 1)
         let act = isSender ? "sent" : "received"
         io.note("\(isHandled ? "attacks: it has" : "waits: it has not") \(act) message \(message)")
         disk.decision = isHandled

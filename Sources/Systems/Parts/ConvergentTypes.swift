@@ -21,9 +21,11 @@ struct GCounter: Convergent {
 
 /// A counter that can also fall: one `GCounter` for what was added, and one for what was taken away.
 struct PNCounter: Convergent {
-  private(set) var added: GCounter, removed: GCounter
+  private(set) var added: GCounter
+  private(set) var removed: GCounter
   init(replicas: Int) {
-    (added, removed) = (GCounter(replicas: replicas), GCounter(replicas: replicas))
+    added = GCounter(replicas: replicas)
+    removed = GCounter(replicas: replicas)
   }
   var value: Int { added.value - removed.value }
   mutating func increment(at replica: NodeID) { added.increment(at: replica) }
@@ -37,9 +39,15 @@ struct PNCounter: Convergent {
 /// A set in which the last change of an item wins, by the clock of the replica that made it.
 struct LWWSet: Convergent {
   struct Change: Hashable, Comparable, Sendable {
-    let item: String, time: Instant, node: NodeID, isThere: Bool
+    let item: String
+    let time: Instant
+    let node: NodeID
+    let isThere: Bool
     init(item: String, time: Instant, node: NodeID, isThere: Bool) {
-      (self.item, self.time, self.node, self.isThere) = (item, time, node, isThere)
+      self.item = item
+      self.time = time
+      self.node = node
+      self.isThere = isThere
     }
     static func < (a: Change, b: Change) -> Bool {
       // Two changes with one stamp come from one replica. Then the item is there, whichever came last.
@@ -66,14 +74,19 @@ struct LWWSet: Convergent {
 struct ORSet: Convergent {
   /// The name of one addition: the replica, and its how manyth addition it was.
   struct Tag: Hashable, Comparable, Sendable, CustomStringConvertible {
-    var node: NodeID, number: Int
+    var node: NodeID
+    var number: Int
     /// `2.1` is the first addition at the second replica.
     var description: String { "\(node.index + 1).\(number)" }
-    init(node: NodeID, number: Int) { (self.node, self.number) = (node, number) }
+    init(node: NodeID, number: Int) {
+      self.node = node
+      self.number = number
+    }
     static func < (a: Tag, b: Tag) -> Bool { (a.node, a.number) < (b.node, b.number) }
   }
   struct Addition: Hashable, Sendable, CustomStringConvertible {
-    let item: String, tag: Tag
+    let item: String
+    let tag: Tag
     var isRemoved = false
     var description: String { "\(isRemoved ? "-" : "")\(item)#\(tag)" }
   }

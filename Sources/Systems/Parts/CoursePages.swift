@@ -4,7 +4,10 @@ struct CoursePage: Sendable {
   let title: String
   let text: String
 
-  fileprivate init(_ title: String, _ text: String) { (self.title, self.text) = (title, text) }
+  fileprivate init(_ title: String, _ text: String) {
+    self.title = title
+    self.text = text
+  }
 }
 
 /// The pages that systems search, count or store.

@@ -2,7 +2,8 @@ import Engine
 
 /// One write of a key: the replica that took it, and its number among the writes that this replica took.
 struct Dot: Hashable, Comparable, Sendable {
-  let node: NodeID, number: Int
+  let node: NodeID
+  let number: Int
   static func < (a: Dot, b: Dot) -> Bool { (a.node, a.number) < (b.node, b.number) }
 }
 
@@ -85,7 +86,10 @@ struct DottedVersionVector: Hashable, Sendable, CustomStringConvertible {
   let dot: Dot
   /// The writes that the writer knew of, without this one.
   let context: KnownWrites
-  init(dot: Dot, context: KnownWrites) { (self.dot, self.context) = (dot, context) }
+  init(dot: Dot, context: KnownWrites) {
+    self.dot = dot
+    self.context = context
+  }
 
   /// The writes that somebody knows of who has read the value.
   var known: KnownWrites {

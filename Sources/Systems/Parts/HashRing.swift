@@ -11,8 +11,12 @@ import Engine
 struct HashRing: Sendable {
   /// One virtual node: a node at a place on the ring.
   struct Token: Sendable {
-    let place: UInt64, node: NodeID
-    init(place: UInt64, node: NodeID) { (self.place, self.node) = (place, node) }
+    let place: UInt64
+    let node: NodeID
+    init(place: UInt64, node: NodeID) {
+      self.place = place
+      self.node = node
+    }
   }
   /// In the order of their places.
   private let tokens: [Token]
@@ -42,7 +46,8 @@ struct HashRing: Sendable {
   }
   /// The index of the first token at the place or behind it. Behind the last token, the ring begins again.
   private func index(at place: UInt64) -> Int {
-    var (low, high) = (0, tokens.count)
+    var low = 0
+    var high = tokens.count
     while low < high {
       let middle = (low + high) / 2
       if tokens[middle].place < place { low = middle + 1 } else { high = middle }

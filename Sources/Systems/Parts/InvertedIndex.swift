@@ -40,9 +40,13 @@ struct InvertedIndex: Sendable {
   /// Source: Robertson & Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond", 2009, section
   /// 3.5. The 1 in the logarithm keeps the scores positive, as in Lucene.
   static func score(of word: String, count: Int, on page: Int) -> Double {
-    let (k, b, pages, holders) = (1.2, 0.75, Double(texts.count), Double(whole[word].count))
+    let k = 1.2
+    let b = 0.75
+    let pages = Double(texts.count)
+    let holders = Double(whole[word].count)
     let rarity = Numerics.ln(1 + (pages - holders + 0.5) / (holders + 0.5))
-    let length = Double(texts[page].count) / meanLength, count = Double(count)
+    let length = Double(texts[page].count) / meanLength
+    let count = Double(count)
     return rarity * count * (k + 1) / (count + k * (1 - b + b * length))
   }
 }

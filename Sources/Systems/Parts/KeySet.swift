@@ -33,7 +33,9 @@ struct KeySet: Equatable, Sendable, Readable {
   }
   /// The lowest of the keys, `count` of them at most.
   func prefix(_ count: Int) -> KeySet {
-    var (first, rest, missing) = (KeySet(), self, count)
+    var first = KeySet()
+    var rest = self
+    var missing = count
     for word in 0..<16 {
       while missing > 0, rest.bits[word] != 0 {
         let lowest = rest.bits[word] & (~rest.bits[word] &+ 1)

@@ -35,7 +35,8 @@ enum KeyValueRequest: ClientRequest, CustomStringConvertible {
 
 /// A write as an entry of a log.
 struct Entry: Equatable, Sendable, CustomStringConvertible {
-  var key: String, value: String
+  var key: String
+  var value: String
   /// The number of the operation that wrote it; nil if the log does not tell equal writes apart.
   var call: Int?
   var text: String { "\(key)=\(value)" }

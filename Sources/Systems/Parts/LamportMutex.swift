@@ -2,7 +2,8 @@ import Engine
 
 /// A Lamport time with its node. This gives a total order, because the node decides between equal times.
 struct LamportStamp: Comparable, Sendable {
-  let time: Int, node: NodeID
+  let time: Int
+  let node: NodeID
   static func < (one: Self, other: Self) -> Bool {
     (one.time, one.node.index) < (other.time, other.node.index)
   }
@@ -63,7 +64,8 @@ struct LamportMutex: Sendable {
   /// The nodes that this node must wait for before it may enter.
   var obstacles: [NodeID] {
     guard let own else { return [] }
-    let silent = unheard, older = queue.filter { $0 < own }.map(\.node)
+    let silent = unheard
+    let older = queue.filter { $0 < own }.map(\.node)
     return others.filter { silent.contains($0) || older.contains($0) }
   }
 }

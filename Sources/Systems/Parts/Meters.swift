@@ -11,7 +11,8 @@ struct SlidingWindowCounter: Sendable {
     if times.count >= 1_024 { times.removeFirst(times.count - count(at: time)) }
   }
   func count(at now: Int64) -> Int {
-    var (low, high) = (0, times.count)
+    var low = 0
+    var high = times.count
     while low < high {
       let middle = (low + high) / 2
       if times[middle] + 1_000_000 > now { high = middle } else { low = middle + 1 }

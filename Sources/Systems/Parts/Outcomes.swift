@@ -2,8 +2,10 @@ import Engine
 
 /// Counts the requests that succeeded and those that failed, for cards and charts.
 struct Outcomes: Sendable {
-  private(set) var served = 0, failed = 0
-  private(set) var servedEachSecond = EachSecond(), failedEachSecond = EachSecond()
+  private(set) var served = 0
+  private(set) var failed = 0
+  private(set) var servedEachSecond = EachSecond()
+  private(set) var failedEachSecond = EachSecond()
   /// Whether each of the last requests succeeded, oldest first.
   private(set) var recent: [Bool] = []
 

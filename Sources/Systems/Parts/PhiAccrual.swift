@@ -13,8 +13,10 @@ struct PhiAccrual: Sendable {
   private var gaps: [Int64] = []
   private var capacity: Int
   /// The sums are integers, because floating-point sums would lose precision as gaps are added and removed.
-  private var sum: Int128 = 0, squares: Int128 = 0
-  private(set) var mean = 0.0, deviation = 0.0
+  private var sum: Int128 = 0
+  private var squares: Int128 = 0
+  private(set) var mean = 0.0
+  private(set) var deviation = 0.0
 
   /// - Parameter expected: The gap, in microseconds, that is assumed before any gap is known.
   init(capacity: Int, expected: Int64) {
@@ -65,7 +67,9 @@ enum NormalTail {
   static func phi(_ z: Double) -> Double {
     if z < 3 {
       guard z > -8 else { return 0 }
-      var term = z, sum = z, odd = 1.0
+      var term = z
+      var sum = z
+      var odd = 1.0
       while abs(term) > 1e-17 * abs(sum) {
         odd += 2
         term *= z * z / odd

@@ -45,7 +45,8 @@ struct StreamSource: Sendable {
   private(set) var known = 0
   /// How many numbers were acknowledged when this connection opened. It begins with the next number.
   private var base = 0
-  private var wait = Duration.zero, isWaiting = false
+  private var wait = Duration.zero
+  private var isWaiting = false
   /// The time until the first retransmission, and the time until the connection is given up.
   var patience: (retransmit: Duration, giveUp: Duration)
 
@@ -138,7 +139,11 @@ struct StreamSink: Sendable {
     case .syn(let asked):
       // Another connection is open here. The sender does not know it, and will reset it (3.5.1).
       if let connection, connection != asked { return (.ack(next: next, connection: connection), []) }
-      if connection == nil { (connection, inConnection, early) = (asked, [], []) }
+      if connection == nil {
+        connection = asked
+        inConnection = []
+        early = []
+      }
       return (.synack(connection: asked), [])
     case .segment(let number, let sequence, let from):
       guard from == connection else { return (.reset(connection: from), []) }

@@ -118,7 +118,8 @@ extension APIGateway {
   }
   /// The microseconds that a service takes for a call.
   private func work(of service: NodeID) -> ClosedRange<Int64> {
-    let mean = service == Self.recs ? recsTakes.inMicroseconds : 50_000, spread = mean / 5
+    let mean = service == Self.recs ? recsTakes.inMicroseconds : 50_000
+    let spread = mean / 5
     return (mean - spread)...(mean + spread)
   }
   private func longestCall(to service: NodeID) -> Int64 {
@@ -152,7 +153,8 @@ extension APIGateway {
       }
     }
     private struct Call: Sendable {
-      let number: Int, since: Int64
+      let number: Int
+      let since: Int64
       /// Nil if breakers were off when it began.
       let permit: CircuitBreaker.Permit?
     }
@@ -169,11 +171,13 @@ extension APIGateway {
     private var dependencies: [Dependency] = []
     private var workers = Workers<Int>()
     private var now: Int64 = 0
-    private var requested = SlidingWindowCounter(), started = SlidingWindowCounter()
+    private var requested = SlidingWindowCounter()
+    private var started = SlidingWindowCounter()
     fileprivate private(set) var tallies = Outcome.allCases.map { _ in Tally() }
 
     init(_ id: NodeID, _ nodes: Int, _ settings: APIGateway, calls: Int) {
-      (self.settings, disk) = (settings, calls)
+      self.settings = settings
+      disk = calls
       guard id == APIGateway.gateway else { return }
       let services = [APIGateway.recs, APIGateway.playback].filter { $0.index < nodes }
       dependencies = services.map { Dependency(node: $0) }
@@ -194,7 +198,8 @@ extension APIGateway {
     }
     /// `rrr.....pp`: recs fills the pool from the left, and playback from the right.
     private var signs: String {
-      let recs = dependencies[0].calls.count, busy = busyThreads
+      let recs = dependencies[0].calls.count
+      let busy = busyThreads
       let free = String(repeating: ".", count: max(0, settings.threads - busy))
       return String(repeating: "r", count: recs) + free + String(repeating: "p", count: busy - recs)
     }
@@ -219,7 +224,8 @@ extension APIGateway {
       return Badge(text, tone: isFailing ? .bad : state == .closed ? .plain : .waiting)
     }
     private var startedShare: Value {
-      let all = requested.count(at: now), good = started.count(at: now)
+      let all = requested.count(at: now)
+      let good = started.count(at: now)
       return all == 0 ? .none : .percent(ppm: good * 100 / all * 10_000)
     }
 
@@ -284,7 +290,8 @@ extension APIGateway {
     private mutating func respond(
       _ index: Int, _ permit: CircuitBreaker.Permit?, succeeded: Bool, _ io: inout Effects<Self>
     ) {
-      let service = dependencies[index].node, outcome: Outcome
+      let service = dependencies[index].node
+      let outcome: Outcome
       if service == APIGateway.recs {
         outcome = succeeded ? .personal : settings.fallback ? .popular : .error
       } else {

@@ -137,14 +137,18 @@ extension CDN {
     private var waiting: [Viewer] = []
     /// Older versions of episode 1 were purged. One of them can still be on its way.
     private var leastVersion = 1
-    private var prefilled = 0, isSeriesOut = false
+    private var prefilled = 0
+    private var isSeriesOut = false
     private var shown: Int?
     fileprivate private(set) var audience = Audience()
     /// The last hit on episode 1, and the time until which the ttl promises that it was not replaced.
     fileprivate private(set) var lastHit: (version: Int, currentAt: Instant)?
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: CDN, disk: [Instant]) {
-      (isOrigin, self.nodes, self.settings, self.disk) = (id.index == 0, nodes, settings, disk)
+      isOrigin = id.index == 0
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
     }
     fileprivate mutating func adjust(to settings: CDN) {
       self.settings = settings
@@ -272,7 +276,8 @@ extension CDN {
     }
     /// Lets viewers give up, and opens the series or fetches its next episode ahead of time.
     private mutating func tick(_ io: inout Effects<Self>) {
-      let now = io.monotonic, left = untilPremiere(at: now)
+      let now = io.monotonic
+      let left = untilPremiere(at: now)
       io.setTimer(.tick, after: .milliseconds(200))
       while let viewer = waiting.first, now - viewer.since >= CDN.patience {
         audience.giveUp(waiting.removeFirst().video)

@@ -5,7 +5,8 @@ extension CDN {
   /// The episodes come first, and then the films in the order of their popularity.
   struct Video: Equatable, Sendable {
     let index: Int
-    static let episodes = 20, films = 980
+    static let episodes = 20
+    static let films = 980
     /// Episode 1.
     static let pilot = Video(index: 0)
     var isEpisode: Bool { index < Self.episodes }
@@ -28,7 +29,8 @@ extension CDN {
   }
 
   struct Copy: Sendable, CustomStringConvertible {
-    let video: Video, version: Int
+    let video: Video
+    let version: Int
     /// When the edge asked for it. Its age counts from then, because the answer may have been long under way.
     let asked: Instant
     var description: String { video.name }
@@ -57,12 +59,17 @@ extension CDN {
 
   /// The measurements of one city's viewers.
   struct Audience: Sendable {
-    private(set) var count = 0, hits = 0, served = 0
-    private(set) var hitsBySecond = EachSecond(), missesBySecond = EachSecond()
+    private(set) var count = 0
+    private(set) var hits = 0
+    private(set) var served = 0
+    private(set) var hitsBySecond = EachSecond()
+    private(set) var missesBySecond = EachSecond()
     /// Of those who wanted an episode.
-    private(set) var gaveUp = 0, worstWait = Duration.zero
+    private(set) var gaveUp = 0
+    private(set) var worstWait = Duration.zero
     /// The last 20 waits in milliseconds: in the order in which they ended, and by their length.
-    private var waits: [Int64] = [], sorted: [Int64] = []
+    private var waits: [Int64] = []
+    private var sorted: [Int64] = []
     /// A bit for each of the last 20 viewers, which is set for a hit.
     private var hitBits = 0
     private static let window = 20

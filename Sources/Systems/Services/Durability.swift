@@ -26,7 +26,8 @@ struct Durability: System {
   var fire = 10_000
 
   /// A year and a week of the model, in microseconds of a run.
-  static let year: Int64 = 12_000_000, week: Int64 = 230_000
+  static let year: Int64 = 12_000_000
+  static let week: Int64 = 230_000
   /// So many seconds of the model are a second of a run: a twelfth of 365.25 days.
   private static let month: Int64 = 2_629_800
   static let photos = KeySet(0..<160)
@@ -143,15 +144,20 @@ extension Durability {
   /// Copies of photos: on the disks of a building, or in a message.
   struct Store: Sendable, Readable {
     /// How the photos were stored. Copies of another kind are of no use.
-    private let copies: Int, needed: Int, buildings: Int
+    private let copies: Int
+    private let needed: Int
+    private let buildings: Int
     /// For each copy, the photos that have it here.
     private var photos: [KeySet]
 
     /// - Parameter building: the number of a building, from 1 on, whose copies it has; nil for none. The
     ///   copies of a photo lie in the buildings in turn, and those of the next photo begin one further on.
     init(_ settings: Durability, of building: Int? = nil) {
-      let (copies, buildings) = (settings.copies, settings.buildings)
-      (self.copies, needed, self.buildings) = (copies, settings.needed, buildings)
+      let copies = settings.copies
+      let buildings = settings.buildings
+      self.copies = copies
+      needed = settings.needed
+      self.buildings = buildings
       photos = (0..<copies).map { copy in
         guard let building else { return KeySet() }
         return KeySet((0..<Durability.photos.count).filter { ($0 + copy) % buildings == building - 1 })
@@ -207,7 +213,8 @@ extension Durability {
     /// Copies that were lost at the same time.
     private struct Loss: Sendable { let time: Int64, copies: Store }
 
-    private let id: NodeID, nodes: [NodeID]
+    private let id: NodeID
+    private let nodes: [NodeID]
     fileprivate private(set) var settings: Durability
     fileprivate private(set) var odds: Odds
     private(set) var disk: Store
@@ -217,13 +224,19 @@ extension Durability {
     /// Copies whose repair goes on, the oldest first.
     private var losses: [Loss] = []
     /// Copies whose repair should be over. If `overdue` has any, it has got none of them since `waiting`.
-    private var overdue: Store, waiting: Int64 = 0
+    private var overdue: Store
+    private var waiting: Int64 = 0
     fileprivate private(set) var reads: Int?
-    private var now: Int64 = 0, nextWeek: Int64 = 0
+    private var now: Int64 = 0
+    private var nextWeek: Int64 = 0
 
     init(id: NodeID, nodes: [NodeID], _ settings: Durability, _ power: PowerOn<Store>) {
-      (self.id, self.nodes, self.settings) = (id, nodes, settings)
-      (disk, overdue, odds) = (Store(settings), Store(settings), Odds())
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      disk = Store(settings)
+      overdue = Store(settings)
+      odds = Odds()
       adjust(settings, isNew: true)
       switch power {
       case .first: break

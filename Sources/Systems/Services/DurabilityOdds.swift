@@ -26,7 +26,8 @@ extension Durability {
     init() {}
     /// - Parameter most: how many buildings there are.
     init(of settings: Durability, buildings most: Int) {
-      let spare = settings.copies - settings.needed, buildings = min(settings.buildings, most)
+      let spare = settings.copies - settings.needed
+      let buildings = min(settings.buildings, most)
       guard spare >= 0, buildings > 0 else { return }
       let rooms = (0..<buildings).map { (settings.copies - $0 + buildings - 1) / buildings }
       let chain = Self.chain(settings, rooms: rooms, spare: spare)
@@ -65,7 +66,8 @@ extension Durability {
 
   /// A Markov chain in continuous time, which begins in its first state and ends some day.
   private struct Chain {
-    private var rates: [[Double]], ends: [Double]
+    private var rates: [[Double]]
+    private var ends: [Double]
 
     init(states: Int) {
       ends = Array(repeating: 0, count: states)

@@ -125,7 +125,8 @@ extension FactoryFloor {
   struct Reading: Sendable, CustomStringConvertible {
     /// The gateway numbers its readings from 1, so that the cloud can tell repeats and gaps.
     let number: Int
-    let oven: Int, degrees: Int
+    let oven: Int
+    let degrees: Int
     var isHot: Bool { degrees > 300 }
     var description: String { String(degrees) }
   }
@@ -147,26 +148,35 @@ extension FactoryFloor {
     enum Timer: String, CaseIterable, NamedKinds { case measure, installed }
     struct Disk: Sendable {
       /// Of a sensor.
-      var version = 1, hotFrames = 0
+      var version = 1
+      var hotFrames = 0
       /// Of the gateway.
-      var kept: [Reading] = [], rejected = 0, dropped = 0, sirenSince: Instant?
+      var kept: [Reading] = []
+      var rejected = 0
+      var dropped = 0
+      var sirenSince: Instant?
       /// Of the gateway and the cloud: the number of the newest reading.
       var newest = 0
       /// Of the cloud.
       var missing = 0
     }
 
-    let id: NodeID, role: Role
+    let id: NodeID
+    let role: Role
     private let nodes: [NodeID]
     fileprivate var settings: FactoryFloor
     private(set) var disk: Disk
     fileprivate private(set) var isInstalling = false
-    private var frame: String?, isBurning = false
+    private var frame: String?
+    private var isBurning = false
     private var ovens: [Int?]
     private static let largestUpload = 50
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: FactoryFloor, _ disk: Disk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
       role = id == nodes.last ? .cloud : id.index == nodes.count - 2 ? .gateway : .sensor
       ovens = nodes.dropLast(2).map { _ in nil }
     }
@@ -208,13 +218,15 @@ extension FactoryFloor {
     mutating func serve(_ request: Upgrade, call: CallID, _ io: inout Effects<Self>) {
       io.reply(.none, to: call, role == .sensor ? .ok : .refused)
       guard role == .sensor, disk.version == 1, !isInstalling else { return }
-      (isInstalling, frame) = (true, nil)
+      isInstalling = true
+      frame = nil
       io.setTimer(.installed, after: .seconds(1))
     }
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .installed:
-        (isInstalling, disk.version) = (false, 2)
+        isInstalling = false
+        disk.version = 2
         io.note("switches to format v2")
       case .measure:
         io.setTimer(.measure, after: .milliseconds(300))
@@ -261,7 +273,8 @@ extension FactoryFloor {
       for reading in new {
         // An upload begins with the oldest reading that the gateway has, so nobody sends a gap again.
         disk.missing += reading.number - disk.newest - 1
-        (disk.newest, ovens[reading.oven]) = (reading.number, reading.degrees)
+        disk.newest = reading.number
+        ovens[reading.oven] = reading.degrees
       }
       if new.contains(where: \.isHot) { io.send(.alarm, to: gateway) }
       io.send(.ack(through: disk.newest), to: gateway)

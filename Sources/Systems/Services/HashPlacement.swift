@@ -143,7 +143,8 @@ struct ServerList: Equatable, Sendable, Readable {
 
 /// Where all keys belong. Whoever has the same list and the same rule gets the same map, without asking.
 private struct KeyMap: Sendable {
-  private let servers: [NodeID], ring: HashRing?
+  private let servers: [NodeID]
+  private let ring: HashRing?
   /// The keys of each node.
   private var keys: [KeySet]
 
@@ -210,7 +211,8 @@ extension HashPlacement {
     }
     enum Timer: String, CaseIterable, NamedKinds { case check, resend }
     struct Disk: Sendable, Readable {
-      fileprivate(set) var keys = KeySet(), list: ServerList
+      fileprivate(set) var keys = KeySet()
+      fileprivate(set) var list: ServerList
       /// The number of the last keys that it sent. An old confirmation must not count for later keys.
       fileprivate var batch = 0
       /// The changes of the list that were asked for here, because a request can arrive twice.
@@ -219,10 +221,12 @@ extension HashPlacement {
       var fields: [Field] { [Field(name: "keys", value: .int(keys.count))] + list.fields }
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate var settings: HashPlacement {
       didSet {
-        let (new, old) = (settings, oldValue)
+        let new = settings
+        let old = oldValue
         if (new.placement, new.virtualNodes) != (old.placement, old.virtualNodes) { findHomes() }
       }
     }
@@ -239,7 +243,10 @@ extension HashPlacement {
     fileprivate private(set) var arrivedEachSecond = EachSecond()
 
     fileprivate init(id: NodeID, nodes: [NodeID], settings: HashPlacement, _ power: PowerOn<Disk>) {
-      (self.id, self.nodes, self.settings, target) = (id, nodes, settings, id)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      target = id
       arrived = nodes.map { _ in KeySet() }
       disk = Disk(list: ServerList(nodes: nodes, founders: HashPlacement.founders))
       if case .restart(let last) = power { disk = last }
@@ -247,7 +254,8 @@ extension HashPlacement {
       if case .first = power { disk.keys = homes.keys(of: id) } else { uninformed = peers }
     }
     mutating func keepMeasures(of last: Server) {
-      (arrived, arrivedEachSecond) = (last.arrived, last.arrivedEachSecond)
+      arrived = last.arrived
+      arrivedEachSecond = last.arrivedEachSecond
     }
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     /// Its keys that belong to it.
@@ -371,7 +379,8 @@ extension HashPlacement {
         let keys = disk.keys.intersection(homes.keys(of: node)).prefix(settings.batch)
         if keys.isEmpty { continue }
         disk.batch += 1
-        (target, sent) = (node, keys)
+        target = node
+        sent = keys
         if !settings.confirm { disk.keys.subtract(keys) }
         io.send(.keys(keys, batch: disk.batch, disk.list), to: node)
         return io.setTimer(.resend, after: settings.patience)

@@ -160,7 +160,8 @@ extension MapReduce {
     struct Disk: Sendable, Readable {
       fileprivate(set) var index = Index()
       /// On the master: the reduce tasks that are done, and whether it has been switched on before.
-      fileprivate var finished: [TaskID] = [], hasRun = false
+      fileprivate var finished: [TaskID] = []
+      fileprivate var hasRun = false
       var fields: [Field] {
         [
           Field(name: "words", value: .int(index.counted)),
@@ -170,23 +171,30 @@ extension MapReduce {
     }
     enum Stage: Sendable { case idle, fetching, working, writing }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     var settings: MapReduce
     private(set) var disk: Disk
     private var master: Master
     /// When the master begins to hand out tasks.
     private var opening = Instant.zero
     /// What a worker is at, how many steps of it are done, and the counts that a reduce task has fetched.
-    private var task: TaskID?, stage = Stage.idle, steps = 0
+    private var task: TaskID?
+    private var stage = Stage.idle
+    private var steps = 0
     private var fetched: [TaskID: [WordCount]] = [:]
     /// The counts of each map task that it has done, by the part of the index to which they belong.
     private var kept: [TaskID: [[WordCount]]] = [:]
-    private var finished: [TaskID] = [], time: Duration?
+    private var finished: [TaskID] = []
+    private var time: Duration?
     private var reported = Instant.zero
     private(set) var log: [Execution] = []
 
     init(id: NodeID, nodes: [NodeID], settings: MapReduce, disk: Disk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
       master = Master(workers: nodes.dropLast(2).count)
     }
     private var masterID: NodeID { nodes[max(0, nodes.count - 2)] }
@@ -281,7 +289,10 @@ extension MapReduce {
     }
     private mutating func begin(_ order: Order, at now: Instant) {
       if stage == .fetching { log[log.count - 1].isLost = true }
-      (task, stage, steps, fetched) = (order.task, .fetching, 0, [:])
+      task = order.task
+      stage = .fetching
+      steps = 0
+      fetched = [:]
       log.append(Execution(task: order.task, isCopy: order.isCopy, begin: now, end: now))
     }
     /// Asks every worker once for all counts that it has.
@@ -331,7 +342,8 @@ extension MapReduce {
       time = io.monotonic - log[log.count - 1].begin
       log[log.count - 1].end = io.monotonic
       log[log.count - 1].isFinished = true
-      (task, stage) = (nil, .idle)
+      task = nil
+      stage = .idle
       report(&io)
     }
   }

@@ -4,7 +4,8 @@ extension MapReduce {
   /// One of the map tasks m1 to m24, or of the reduce tasks r1 to r6.
   struct TaskID: Hashable, Sendable, CustomStringConvertible {
     let index: Int
-    static let maps = (0..<24).map(TaskID.init), reduces = (24..<30).map(TaskID.init)
+    static let maps = (0..<24).map(TaskID.init)
+    static let reduces = (24..<30).map(TaskID.init)
     var isMap: Bool { index < 24 }
     /// Which part of the index a reduce task makes, counted from 0.
     var part: Int { index - 24 }
@@ -38,7 +39,8 @@ extension MapReduce {
 
   /// What a worker has to do.
   struct Order: Sendable, Readable {
-    let task: TaskID, isCopy: Bool
+    let task: TaskID
+    let isCopy: Bool
     /// Where the counts of each map task are; nil if nobody has them now.
     let places: [NodeID?]
     var fields: [Field] { [Field(name: isCopy ? "backup" : "task", value: .text("\(task)"))] }
@@ -53,10 +55,13 @@ extension MapReduce {
 
   /// One attempt of a worker at a task.
   struct Execution: Sendable {
-    let task: TaskID, isCopy: Bool, begin: Instant
+    let task: TaskID
+    let isCopy: Bool
+    let begin: Instant
     /// When the worker was at it last.
     var end: Instant
-    var isFinished = false, isLost = false
+    var isFinished = false
+    var isLost = false
 
     /// The same when its worker has crashed. The counts of a map task were on its disk, and the index has
     /// those of a reduce task.
@@ -76,7 +81,9 @@ extension MapReduce {
       /// When it has reported last; nil if it is taken for lost.
       var heard: Instant?
       /// Its last order, and when it got this.
-      var task: TaskID?, isCopy = false, since = Instant.zero
+      var task: TaskID?
+      var isCopy = false
+      var since = Instant.zero
     }
     private var workers: [Worker]
     /// How long the fastest task has taken so far; nil if none is done.
@@ -89,7 +96,8 @@ extension MapReduce {
       workers[worker.index].report = report
       workers[worker.index].heard = now
       if let task = report.task, task != last.task {
-        (workers[worker.index].task, workers[worker.index].since) = (task, now)
+        workers[worker.index].task = task
+        workers[worker.index].since = now
       }
     }
     /// Returns the workers that are silent for too long since now.
@@ -110,7 +118,8 @@ extension MapReduce {
       let places = TaskID.maps.map { map in
         workers.firstIndex { $0.report.finished.contains(map) }.map(NodeID.init)
       }
-      let maps = TaskID.maps.filter { places[$0.index] == nil }, open = maps.isEmpty ? reduces : maps
+      let maps = TaskID.maps.filter { places[$0.index] == nil }
+      let open = maps.isEmpty ? reduces : maps
       var orders: [(worker: NodeID, order: Order)] = []
       for index in workers.indices where workers[index].heard != nil {
         guard workers[index].report.task == nil || workers[index].report.isWaiting,
@@ -118,8 +127,10 @@ extension MapReduce {
             ?? (backup ? copy(of: open, at: now) : nil)
         else { continue }
         if workers[index].task != task { workers[index].since = now }
-        (workers[index].task, workers[index].isCopy) = (task, isCopy)
-        (workers[index].report.task, workers[index].report.isWaiting) = (task, false)
+        workers[index].task = task
+        workers[index].isCopy = isCopy
+        workers[index].report.task = task
+        workers[index].report.isWaiting = false
         orders.append((NodeID(index), Order(task: task, isCopy: isCopy, places: places)))
       }
       return orders
@@ -128,7 +139,8 @@ extension MapReduce {
     ///   - undone: all tasks that are not done.
     ///   - open: those of them that can begin: reduce tasks only when all map tasks are done.
     private func next(for index: Int, _ undone: [TaskID], _ open: [TaskID]) -> (TaskID, isCopy: Bool)? {
-      let worker = workers[index], free = open.first { task in !workers.contains { $0.task == task } }
+      let worker = workers[index]
+      let free = open.first { task in !workers.contains { $0.task == task } }
       // Its order was lost, or the order's result. Who waits for lost counts helps to make them again.
       if let task = worker.task, undone.contains(task), !worker.report.isWaiting || free == nil {
         return (task, worker.isCopy)

@@ -177,7 +177,8 @@ struct Microservices: System {
     }
     fileprivate struct Page: Sendable {
       let number: Int
-      var content = Part.asked(0), recommendations = Part.asked(0)
+      var content = Part.asked(0)
+      var recommendations = Part.asked(0)
       subscript(service: Service) -> Part {
         get { service == .db ? content : recommendations }
         set { if service == .db { content = newValue } else { recommendations = newValue } }
@@ -186,14 +187,18 @@ struct Microservices: System {
 
     /// Nil if there is nothing to do.
     let service: Service?
-    let dbs: [NodeID], recs: [NodeID]
+    let dbs: [NodeID]
+    let recs: [NodeID]
     fileprivate(set) var settings: Microservices
     private(set) var visits = Visits()
     private var open: [Page] = []
     private var answers = 0
 
     fileprivate init(service: Service?, dbs: [NodeID], recs: [NodeID], settings: Microservices) {
-      (self.service, self.dbs, self.recs, self.settings) = (service, dbs, recs, settings)
+      self.service = service
+      self.dbs = dbs
+      self.recs = recs
+      self.settings = settings
     }
 
     static let fields: [NodeField<Instance>] = [
@@ -334,7 +339,8 @@ extension Simulation<Microservices> {
     }
   }
   fileprivate func share(of outcomes: [Microservices.Outcome]) -> Value {
-    var (part, whole) = (0, 0)
+    var part = 0
+    var whole = 0
     for (_, visits) in visits {
       for outcome in Microservices.Outcome.allCases {
         whole += visits.count(of: outcome)

@@ -24,7 +24,8 @@ struct ScatterGather: System {
   var slowOnceIn = 20
   var dedupe = true
 
-  static let usualWork = Duration.milliseconds(10), slowWork = Duration.milliseconds(200)
+  static let usualWork = Duration.milliseconds(10)
+  static let slowWork = Duration.milliseconds(200)
   /// How long a client waits.
   static let patience = Duration.seconds(1)
 
@@ -182,17 +183,22 @@ extension ScatterGather {
     /// What an index server works on.
     private struct Job: Sendable { let number: Int, search: Search, part: Int, isSlow: Bool }
 
-    private let id: NodeID, nodes: [NodeID], role: Role?
+    private let id: NodeID
+    private let nodes: [NodeID]
+    private let role: Role?
     fileprivate(set) var settings: ScatterGather { didSet { readIndex(last: oldValue) } }
     /// The parts that an index server has.
     private var index: [(part: Int, words: InvertedIndex, pages: Int)] = []
-    private var jobs: [Job] = [], jobCount = 0
+    private var jobs: [Job] = []
+    private var jobCount = 0
     /// What the aggregator has of each open search.
     private var gathered: [Findings] = []
     private(set) var front: FrontEnd?
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: ScatterGather) {
-      (self.id, self.nodes, self.settings) = (id, nodes, settings)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
       role = Role(rawValue: nodes.count - id.index)
       if role == .frontEnd { front = FrontEnd() }
       readIndex(last: nil)
@@ -220,7 +226,8 @@ extension ScatterGather {
       },
     ]
     var badge: Badge {
-      let isUsed = role != nil || !index.isEmpty, isSlow = jobs.contains(where: \.isSlow)
+      let isUsed = role != nil || !index.isEmpty
+      let isSlow = jobs.contains(where: \.isSlow)
       let text = !isUsed ? "OFF" : isSlow ? "SLOW" : !jobs.isEmpty ? "BUSY" : gathered.isEmpty ? "" : "WAIT"
       return Badge(text, tone: isSlow ? .bad : jobs.isEmpty && gathered.isEmpty ? .plain : .waiting)
     }
@@ -287,7 +294,8 @@ extension ScatterGather {
     // MARK: Index servers
 
     private mutating func work(_ search: Search, _ part: Int, _ io: inout Effects<Self>) {
-      let odds = Int64(settings.slowOnceIn), isSlow = odds > 0 && io.random.below(odds) == 0
+      let odds = Int64(settings.slowOnceIn)
+      let isSlow = odds > 0 && io.random.below(odds) == 0
       jobCount += 1
       jobs.append(Job(number: jobCount, search: search, part: part, isSlow: isSlow))
       io.setTimer(.done(jobCount), after: isSlow ? ScatterGather.slowWork : ScatterGather.usualWork)

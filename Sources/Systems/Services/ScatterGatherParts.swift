@@ -9,7 +9,8 @@ extension ScatterGather {
   }
   /// A page on which a word of the search stands.
   struct Hit: Sendable, CustomStringConvertible {
-    let page: Int, server: NodeID
+    let page: Int
+    let server: NodeID
     /// How often each word of the search stands there.
     let counts: [Int]
     fileprivate(set) var score = 0.0
@@ -24,10 +25,12 @@ extension ScatterGather {
     private var isSeen: [Bool]
     private(set) var answers = 0
     /// How many copies of a part were asked, and how many requests that took beyond one for each part.
-    var copiesAsked = 1, extra = 0
+    var copiesAsked = 1
+    var extra = 0
 
     init(_ search: Search, parts: Int) {
-      (self.search, isSeen) = (search, Array(repeating: false, count: parts))
+      self.search = search
+      isSeen = Array(repeating: false, count: parts)
     }
     var fields: [Field] {
       [Field(name: "pages", value: .int(pages.count)), Field(name: "shards", value: .int(answers))]
@@ -103,11 +106,16 @@ extension ScatterGather {
     struct Entry: Sendable {
       /// In microseconds, from the front end and back to it; nil if no answer came.
       let wait: Int64?
-      let answers: Int, parts: Int, extra: Int
+      let answers: Int
+      let parts: Int
+      let extra: Int
       fileprivate var isSlow: Bool { wait.map { $0 > 100_000 } ?? true }
     }
     private var entries = Deque<Entry>()
-    private var slowCount = 0, answers = 0, parts = 0, extra = 0
+    private var slowCount = 0
+    private var answers = 0
+    private var parts = 0
+    private var extra = 0
 
     mutating func add(_ entry: Entry) {
       entries.append(entry)

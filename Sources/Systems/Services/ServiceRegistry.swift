@@ -25,7 +25,8 @@ struct ServiceRegistry: System {
   var preserve = true
   var threshold = 60
   var lease: Duration { heartbeat * 3 }
-  static let timeout = Duration.milliseconds(80), bootTime = Duration.seconds(2)
+  static let timeout = Duration.milliseconds(80)
+  static let bootTime = Duration.seconds(2)
 
   init() {}
   static let description = SystemDescription(
@@ -60,7 +61,8 @@ struct ServiceRegistry: System {
       .int($0.gateway?.missed ?? 0)
     },
     Metric("stale_entries", .int, "cached instances that are down or booting", god: true) { run in
-      let replicas = run.replicas, list = run.gateway?.list ?? []
+      let replicas = run.replicas
+      let list = run.gateway?.list ?? []
       return .int(list.count { replicas[$0.index].process?.instance?.isServing != true })
     },
     Metric("upgraded", .int, "instances serving a version above 1", god: true) { run in
@@ -104,7 +106,9 @@ struct ServiceRegistry: System {
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
-    var party = Party(settings: self), installed = 1, isFirst = false
+    var party = Party(settings: self)
+    var installed = 1
+    var isFirst = false
     if case .restart(let kept) = power { installed = kept }
     if case .first = power { isFirst = true }
     let registry = nodes.last ?? id

@@ -20,7 +20,10 @@ extension ServiceRegistry {
       if list.isEmpty { return "-" }
       return list.allSatisfy { $0.index <= 5 } ? list.map { String($0.index) }.joined() : ""
     }
-    mutating func keepMeasures(of last: Gateway) { (outcomes, missed) = (last.outcomes, last.missed) }
+    mutating func keepMeasures(of last: Gateway) {
+      outcomes = last.outcomes
+      missed = last.missed
+    }
 
     /// The first fetch comes after the first heartbeats, and before the first visitor.
     func start(_ io: inout Effects<Party>) {
@@ -53,7 +56,8 @@ extension ServiceRegistry {
       outcomes.count(isServed: false, at: io.monotonic)
     }
     private mutating func ask(for number: Int, after tried: [NodeID], _ io: inout Effects<Party>) {
-      let now = io.monotonic, left = list.filter { !tried.contains($0) }
+      let now = io.monotonic
+      let left = list.filter { !tried.contains($0) }
       let trusted = left.filter { avoidedUntil[$0, default: .zero] <= now }
       // An instance that was silent is still better than none.
       let choice = trusted.isEmpty ? left : trusted
@@ -72,7 +76,10 @@ extension ServiceRegistry {
     private(set) var answers = 0
     private var status = Status.up
 
-    init(registry: NodeID, version: Int) { (self.registry, self.version) = (registry, version) }
+    init(registry: NodeID, version: Int) {
+      self.registry = registry
+      self.version = version
+    }
     var isServing: Bool { status != .booting }
     var badge: String {
       switch status {
@@ -102,7 +109,9 @@ extension ServiceRegistry {
         io.note("deregisters and drains for \(settings.drain)")
         io.setTimer(.deploy, after: settings.drain)
       case .draining:
-        (status, version, answers) = (.booting, settings.version, 0)
+        status = .booting
+        version = settings.version
+        answers = 0
         io.note("stops serving and boots version \(version)")
         io.setTimer(.deploy, after: ServiceRegistry.bootTime)
       case .booting:
@@ -116,11 +125,15 @@ extension ServiceRegistry {
   /// Keeps a lease for each instance, in memory only: the heartbeats bring all of it back.
   struct Registry: Sendable {
     private struct Lease: Sendable {
-      let node: NodeID, status: Status, version: Int, renewed: Instant
+      let node: NodeID
+      let status: Status
+      let version: Int
+      let renewed: Instant
     }
     /// In the order of the nodes.
     private var leases: [Lease] = []
-    private var started = Instant.zero, now = Instant.zero
+    private var started = Instant.zero
+    private var now = Instant.zero
     /// After a restart it gives out no list at first, because an empty one would replace a good copy.
     private(set) var isWarm: Bool
     private(set) var isPreserving = false
@@ -150,7 +163,8 @@ extension ServiceRegistry {
       now = io.monotonic
       if now - started >= settings.lease { isWarm = true }
       let lately: Instant = now - settings.heartbeat * 2
-      let heard = leases.count { $0.renewed > lately }, wasPreserving = isPreserving
+      let heard = leases.count { $0.renewed > lately }
+      let wasPreserving = isPreserving
       isPreserving = settings.preserve && heard * 100 < leases.count * settings.threshold
       if isPreserving, !wasPreserving { io.note("suspends evictions: \(heard) of \(leases.count) renewed") }
       if !isPreserving { evict(before: now - settings.lease, &io) }

@@ -86,7 +86,8 @@ struct SharedPool: System {
   static func hour(at time: Int64) -> Int { Int((time / 1_000_000 + 8) % 24) }
   /// How many requests a tenant sends in a second.
   fileprivate func rate(of tenant: Int, at time: Int64) -> Int {
-    let hour = Self.hour(at: time), isDay = (8..<20).contains(hour)
+    let hour = Self.hour(at: time)
+    let isDay = (8..<20).contains(hour)
     switch tenant {
     case 0: return isDay ? 70 : 10
     case 1: return isDay ? 10 : 70
@@ -150,10 +151,12 @@ extension SharedPool {
     fileprivate(set) var settings: SharedPool
     fileprivate private(set) var tenant: Tenant?
     fileprivate private(set) var pool: Pool?
-    private var now: Int64 = 0, nextSecond: Int64 = 0
+    private var now: Int64 = 0
+    private var nextSecond: Int64 = 0
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: SharedPool, sent: Int) {
-      (self.id, self.settings) = (id, settings)
+      self.id = id
+      self.settings = settings
       if id == nodes.last {
         pool = Pool(tenants: nodes.count)
       } else {
@@ -263,20 +266,23 @@ extension SharedPool {
   /// The servers, and a queue for each tenant.
   struct Pool: Sendable {
     struct Job: Sendable {
-      let sender: NodeID, number: Int
+      let sender: NodeID
+      let number: Int
       /// How many requests had come before it.
       let place: Int
     }
     private var queues: [Deque<Job>]
     /// When each tenant has its next turn, and when the last turn was. This is no time of a clock: it goes on
     /// by `turn` with each request of a tenant, and by less for one with more weight.
-    private var next: [Int], last = 0
+    private var next: [Int]
+    private var last = 0
     private static let turn = 2_520
     private var servers = Workers<Job>()
     private(set) var waiting = 0
     private var count = 0
     /// The time that the servers had since the start, and how much of it they worked, in microseconds.
-    private(set) var offered: Int64 = 0, spent: Int64 = 0
+    private(set) var offered: Int64 = 0
+    private(set) var spent: Int64 = 0
 
     var working: Int { servers.working }
 

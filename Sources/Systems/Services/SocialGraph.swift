@@ -112,13 +112,17 @@ struct SocialGraph: System {
 
 /// Who follows whom. It is the same in every run.
 struct Following: Sendable {
-  static let users = 400, towns = 8, each = 20
+  static let users = 400
+  static let towns = 8
+  static let each = 20
   /// The user whom everybody follows if there is a celebrity.
   static let celebrity = 0
-  static let usual = Following(hasCelebrity: false), withCelebrity = Following(hasCelebrity: true)
+  static let usual = Following(hasCelebrity: false)
+  static let withCelebrity = Following(hasCelebrity: true)
 
   /// For each user the people whom they follow, and those who follow them.
-  private(set) var followed: [[Int]] = [], followers: [[Int]]
+  private(set) var followed: [[Int]] = []
+  private(set) var followers: [[Int]]
 
   static func town(of user: Int) -> Int { user % towns }
   /// A number that has nothing to do with the town.
@@ -130,7 +134,8 @@ struct Following: Sendable {
   private init(hasCelebrity: Bool) {
     followers = Array(repeating: [], count: Self.users)
     for user in 0..<Self.users {
-      var chance = Random(seed: UInt64(user), stream: "follows"), people: [Int] = []
+      var chance = Random(seed: UInt64(user), stream: "follows")
+      var people: [Int] = []
       while people.count < Self.each {
         let isNear = chance.below(30) > 0
         let anybody = Int(chance.below(Int64(Self.users)))
@@ -195,12 +200,16 @@ extension SocialGraph {
     /// A timeline that was shown. Times are in microseconds.
     struct Timeline: Sendable { let user: Int, servers: Int, wait: Int64 }
     struct OpenTimeline: Sendable {
-      let number: Int, user: Int, servers: Int, since: Int64
+      let number: Int
+      let user: Int
+      let servers: Int
+      let since: Int64
       /// The servers that have not answered.
       fileprivate(set) var missing: [NodeID]
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate var settings: SocialGraph { didSet { findUsers() } }
     /// The users who have their posts here.
     private(set) var users: [Int] = []
@@ -211,13 +220,20 @@ extension SocialGraph {
     private(set) var timelines: [Timeline] = []
     /// Operations in the last second.
     private(set) var load = 0
-    private var work = SlidingWindowCounter(), checked: Int64 = 0
+    private var work = SlidingWindowCounter()
+    private var checked: Int64 = 0
 
     fileprivate init(id: NodeID, nodes: [NodeID], settings: SocialGraph, disk: Disk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
       findUsers()
     }
-    mutating func keepMeasures(of last: Server) { (shown, timelines) = (last.shown, last.timelines) }
+    mutating func keepMeasures(of last: Server) {
+      shown = last.shown
+      timelines = last.timelines
+    }
     private mutating func findUsers() {
       users = (0..<Following.users).filter { settings.home(of: $0, among: nodes) == id }
     }
@@ -334,8 +350,10 @@ extension SocialGraph {
 
     /// Counts the work of the last second. Twice a second it asks and sends again what got no answer.
     private mutating func check(_ io: inout Effects<Self>) {
-      let now = io.monotonic.microseconds, isLate = { (since: Int64) in now - since >= 500_000 }
-      (load, checked) = (work.count(at: now), now)
+      let now = io.monotonic.microseconds
+      let isLate = { (since: Int64) in now - since >= 500_000 }
+      load = work.count(at: now)
+      checked = now
       guard now / 100_000 % 5 == 0 else { return }
       for timeline in open where isLate(timeline.since) {
         io.broadcast(.request(timeline: timeline.number, user: timeline.user), to: timeline.missing)

@@ -34,8 +34,13 @@ struct StreamingService: System, Equatable {
   var address = Address.failover
   var expiry = Expiry.keep
   /// The place of a node says what it does. Further nodes do nothing.
-  static let api = NodeID(0), recs = NodeID(1), profile = NodeID(2), config = NodeID(3)
-  static let east = NodeID(4), west = NodeID(5), monkey = NodeID(6)
+  static let api = NodeID(0)
+  static let recs = NodeID(1)
+  static let profile = NodeID(2)
+  static let config = NodeID(3)
+  static let east = NodeID(4)
+  static let west = NodeID(5)
+  static let monkey = NodeID(6)
   static let services = [recs, profile, config, east, west]
 
   init() {}

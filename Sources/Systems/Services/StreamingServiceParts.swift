@@ -13,7 +13,8 @@ extension StreamingService {
   struct Front: Sendable {
     private struct Cache: Sendable {
       var video = StreamingService.east
-      var resolved = Instant.zero, configured = Instant.zero
+      var resolved = Instant.zero
+      var configured = Instant.zero
     }
     private struct Viewer: Sendable {
       let number: Int
@@ -27,11 +28,16 @@ extension StreamingService {
     /// The marked viewers have the second one, so that what an experiment spoils harms nobody else.
     private var caches = [Cache(), Cache()]
     private var waiting: [Int: Viewer] = [:]
-    private var injection = Injection(), probed = Instant.zero
-    private var viewers = 0, started = 0, failed = 0
+    private var injection = Injection()
+    private var probed = Instant.zero
+    private var viewers = 0
+    private var started = 0
+    private var failed = 0
     private(set) var outcomes = Outcomes()
-    private static let interval = Duration.milliseconds(50), timeout = Duration.milliseconds(45)
-    private static let addressLife = Duration.seconds(30), settingsLife = Duration.seconds(6)
+    private static let interval = Duration.milliseconds(50)
+    private static let timeout = Duration.milliseconds(45)
+    private static let addressLife = Duration.seconds(30)
+    private static let settingsLife = Duration.seconds(6)
 
     init(nodes: Int) { self.nodes = nodes }
     mutating func keepMeasures(of last: Front) { outcomes = last.outcomes }
@@ -44,7 +50,9 @@ extension StreamingService {
     mutating func refresh(_ io: inout Effects<Party>) {
       // An experiment that nobody watches any more must end by itself.
       if injection.number > 0, io.monotonic - probed > .seconds(1) {
-        (injection, started, failed) = (Injection(), 0, 0)
+        injection = Injection()
+        started = 0
+        failed = 0
       }
       send(.request(0, without: nil), to: config, &io)
       if let victim = injection.victim { send(.request(1, without: victim), to: config, &io) }
@@ -53,7 +61,10 @@ extension StreamingService {
     mutating func follow(_ next: Injection, _ io: inout Effects<Party>) {
       send(.report(injection.number, started: started, failed: failed), to: monkey, &io)
       if next.number != injection.number { caches[1] = caches[0] }
-      (injection, probed, started, failed) = (next, io.monotonic, 0, 0)
+      injection = next
+      probed = io.monotonic
+      started = 0
+      failed = 0
     }
     mutating func welcome(_ settings: StreamingService, _ io: inout Effects<Party>) {
       io.setTimer(.viewer, after: Self.interval)
@@ -125,8 +136,12 @@ extension StreamingService {
   enum Verdict: String, CaseIterable, Sendable { case running, passed, refuted, unclear }
 
   struct Experiment: Sendable {
-    let victim: NodeID, percent: Int, begin: Instant, end: Instant
-    var viewers = 0, errors = 0
+    let victim: NodeID
+    let percent: Int
+    let begin: Instant
+    let end: Instant
+    var viewers = 0
+    var errors = 0
     var verdict = Verdict.running
     var isCrash: Bool { percent == 100 }
     var row: [Value] {
@@ -149,15 +164,18 @@ extension StreamingService {
     private var past: [Experiment] = []
     /// The services that `target random` has not yet drawn in this round.
     private var undrawn: [NodeID] = []
-    private var restsUntil = Instant.zero, reported = Instant.zero
-    private static let interval = Duration.milliseconds(250), rest = Duration.seconds(1)
+    private var restsUntil = Instant.zero
+    private var reported = Instant.zero
+    private static let interval = Duration.milliseconds(250)
+    private static let rest = Duration.seconds(1)
 
     init(_ power: PowerOn<Orders>) {
       if case .restart(let kept) = power { orders = kept }
     }
     var experiments: [Experiment] { current.map { past + [$0] } ?? past }
     mutating func keepMeasures(of last: Monkey) {
-      (past, current) = (last.past, last.current)
+      past = last.past
+      current = last.current
       close(as: .unclear)
     }
 
@@ -176,7 +194,8 @@ extension StreamingService {
     mutating func judge(
       _ number: Int, started: Int, failed: Int, _ settings: StreamingService, _ io: inout Effects<Party>
     ) {
-      let now = io.monotonic, isSteady = started * 100 >= (started + failed) * 95
+      let now = io.monotonic
+      let isSteady = started * 100 >= (started + failed) * 95
       guard var experiment = current else {
         if number == 0, isSteady, started > 0, orders.isDue, now >= restsUntil { begin(settings, &io) }
         return
@@ -205,7 +224,9 @@ extension StreamingService {
       let experiment = Experiment(
         victim: victim, percent: settings.blast, begin: now, end: now + settings.outage)
       orders = Orders(begun: orders.begun + 1, isDue: settings.target == .random)
-      (current, reported, restsUntil) = (experiment, now, experiment.end + Self.rest)
+      current = experiment
+      reported = now
+      restsUntil = experiment.end + Self.rest
       io.note("takes down \(victim) for \(settings.blast)% of viewers")
       if experiment.isCrash { io.crash(victim, for: settings.outage) }
       probe(&io)
@@ -229,7 +250,8 @@ extension StreamingService {
     private mutating func close(as verdict: Verdict) {
       guard var experiment = current else { return }
       if experiment.verdict == .running { experiment.verdict = verdict }
-      (past, current) = (Array(past.suffix(48)) + [experiment], nil)
+      past = Array(past.suffix(48)) + [experiment]
+      current = nil
     }
   }
 }

@@ -35,7 +35,8 @@ struct WebTiers: System {
   var timeout = Duration.seconds(10)
 
   /// The mean work for one request, in microseconds: 50 pages a second, and 120 answers of a database.
-  static let pageWork: Int64 = 20_000, queryWork: Int64 = 8_333
+  static let pageWork: Int64 = 20_000
+  static let queryWork: Int64 = 8_333
   /// How many times longer the slow web server takes.
   static let slowness: Int64 = 10
   /// For how many of a hundred pages the cache has what the database would say.
@@ -115,7 +116,8 @@ struct WebTiers: System {
   /// The nodes of a tier that are in use. The first node has the users. If there are balancers, the next two
   /// are kept for them, and else the last two for databases. The rest is for web servers.
   func nodes(of tier: Tier, in nodes: [NodeID]) -> [NodeID] {
-    let isBalanced = balancers > 0, servers = nodes.dropFirst()
+    let isBalanced = balancers > 0
+    let servers = nodes.dropFirst()
     switch tier {
     case .users: return Array(nodes.prefix(1))
     case .balancers: return Array(servers.prefix(isBalanced ? min(2, balancers) : 0))
@@ -175,7 +177,8 @@ extension WebTiers {
       }
     }
 
-    private let id: NodeID, nodes: [NodeID]
+    private let id: NodeID
+    private let nodes: [NodeID]
     private var settings: WebTiers
     /// Nil if the node is not in use.
     private var tier: Tier?
@@ -186,7 +189,9 @@ extension WebTiers {
     private(set) var users: Users?
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: WebTiers, passed: Int) {
-      (self.id, self.nodes, self.settings) = (id, nodes, settings)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
       dealer = Dealer(passed: passed, nodes: nodes.count)
       if id.index == 0 { users = Users() }
       adjust(settings)
@@ -251,7 +256,8 @@ extension WebTiers {
       case .second:
         io.setTimer(.second, after: .seconds(1))
         station.measure(at: now, workers: workers)
-        let timeout = settings.timeout.inMicroseconds, lost = dealer.giveUp(before: now - timeout)
+        let timeout = settings.timeout.inMicroseconds
+        let lost = dealer.giveUp(before: now - timeout)
         users?.giveUp(lost, after: timeout, at: now)
         users?.measure(at: now)
       case .check:

@@ -8,8 +8,10 @@ extension WebTiers {
     private var workers = Workers<Job>()
     /// The time that workers were busy since the last measurement, and the time until which it is counted, in
     /// microseconds.
-    private var spent: Int64 = 0, counted: Int64 = 0
-    private var measured: Int64 = 0, finished = 0
+    private var spent: Int64 = 0
+    private var counted: Int64 = 0
+    private var measured: Int64 = 0
+    private var finished = 0
     /// How much of the last second the workers were busy, in percent; nil in the first second.
     private(set) var busy: Int?
     /// How many requests were done in the last second.
@@ -44,7 +46,10 @@ extension WebTiers {
       count(until: now)
       let most = max(1, now - measured) * Int64(workers)
       busy = Int(min(100, (spent * 100 + most / 2) / most))
-      (answers, finished, spent, measured) = (finished, 0, 0, now)
+      answers = finished
+      finished = 0
+      spent = 0
+      measured = now
     }
   }
 
@@ -54,24 +59,28 @@ extension WebTiers {
       let sender: NodeID
       /// The number that the request has at its sender.
       let number: Int
-      let server: NodeID, since: Int64
+      let server: NodeID
+      let since: Int64
       fileprivate(set) var isOpen = true
     }
     /// In the order of their numbers, which end at `count`. Those that are over are removed only at the
     /// front.
     private var passed = Deque<Passed>()
-    private(set) var count: Int, waiting = 0
+    private(set) var count: Int
+    private(set) var waiting = 0
     private(set) var servers: [NodeID] = []
     /// The servers that have answered the last health check.
     private var running: [NodeID] = []
     /// By the index of a node: how many requests wait there, and whether it has answered since the last
     /// check.
-    private var open: [Int], isHeard: [Bool]
+    private var open: [Int]
+    private var isHeard: [Bool]
     private var turn = 0
 
     init(passed count: Int, nodes: Int) {
       self.count = count
-      (open, isHeard) = (Array(repeating: 0, count: nodes), Array(repeating: true, count: nodes))
+      open = Array(repeating: 0, count: nodes)
+      isHeard = Array(repeating: true, count: nodes)
     }
     mutating func serve(by servers: [NodeID]) {
       running = servers.filter { running.contains($0) || !self.servers.contains($0) }
@@ -145,21 +154,28 @@ extension WebTiers {
     /// It has its own random stream, so that users come at the same times under all settings.
     private var arrivals = Random(seed: 0, stream: "")
     /// How many have come, and how many of them wait no longer.
-    private(set) var all = 0, over = 0
+    private(set) var all = 0
+    private(set) var over = 0
     /// For each of the last seconds: how long those waited who got a page or gave up, in microseconds, and
     /// how many got a page.
     private var seconds = [(waits: [Int64](), pages: 0)]
     /// Pages in the last second, and in a second on average over the last five.
-    private(set) var last = 0, pages = 0
+    private(set) var last = 0
+    private(set) var pages = 0
     /// Quantiles of the last five seconds, in microseconds; nil if nobody waited.
-    private(set) var median: Int64?, slowest: Int64?
-    private(set) var served = EachSecond(), failures = EachSecond(), latencies = EachSecond()
+    private(set) var median: Int64?
+    private(set) var slowest: Int64?
+    private(set) var served = EachSecond()
+    private(set) var failures = EachSecond()
+    private(set) var latencies = EachSecond()
 
     mutating func start(_ random: inout Random) {
       arrivals = Random(state: (random.next(), random.next(), random.next(), random.next()))
     }
     mutating func keepMeasures(of last: Users) {
-      (served, failures, latencies) = (last.served, last.failures, last.latencies)
+      served = last.served
+      failures = last.failures
+      latencies = last.latencies
     }
     /// The time until the next one comes.
     mutating func next(rate: Int) -> Duration {
@@ -186,7 +202,8 @@ extension WebTiers {
       func quantile(_ percent: Int, of sorted: [Int64]) -> Int64? {
         sorted.isEmpty ? nil : sorted[(sorted.count * percent + 99) / 100 - 1]
       }
-      let sorted = seconds.map(\.waits).joined().sorted(), newest = seconds[seconds.count - 1]
+      let sorted = seconds.map(\.waits).joined().sorted()
+      let newest = seconds[seconds.count - 1]
       (median, slowest) = (quantile(50, of: sorted), quantile(99, of: sorted))
       last = newest.pages
       pages = (seconds.reduce(0) { $0 + $1.pages } + seconds.count / 2) / seconds.count

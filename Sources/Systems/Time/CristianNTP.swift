@@ -66,9 +66,15 @@ struct CristianNTP: System {
 
   /// One exchange with its four timestamps.
   struct Sample: Equatable, Sendable {
-    let t1: Instant, t2: Instant, t3: Instant, t4: Instant
+    let t1: Instant
+    let t2: Instant
+    let t3: Instant
+    let t4: Instant
     init(_ t1: Instant, _ t2: Instant, _ t3: Instant, _ t4: Instant) {
-      (self.t1, self.t2, self.t3, self.t4) = (t1, t2, t3, t4)
+      self.t1 = t1
+      self.t2 = t2
+      self.t3 = t3
+      self.t4 = t4
     }
     /// How far the server's clock is ahead of the client's, if both directions took equally long.
     var offset: Duration { ((t2 - t1) + (t3 - t4)) / 2 }  // RFC 5905, section 8: theta
@@ -115,7 +121,10 @@ struct CristianNTP: System {
     fileprivate private(set) var missed = 0
     private var leases: [Lease] = []
 
-    init(server: NodeID?, settings: CristianNTP) { (self.server, self.settings) = (server, settings) }
+    init(server: NodeID?, settings: CristianNTP) {
+      self.server = server
+      self.settings = settings
+    }
     fileprivate var isServer: Bool { server == nil }
 
     static let fields: [NodeField<Peer>] = [
@@ -205,7 +214,8 @@ struct CristianNTP: System {
     }
     private static func direction(_ offset: Duration) -> String { offset < .zero ? "back" : "forward" }
     private static func milliseconds(_ offset: Duration) -> String {
-      let micro = abs(offset.inMicroseconds), rest = String(micro % 1_000 + 1_000).dropFirst()
+      let micro = abs(offset.inMicroseconds)
+      let rest = String(micro % 1_000 + 1_000).dropFirst()
       return micro % 1_000 == 0 ? "\(micro / 1_000) ms" : "\(micro / 1_000).\(rest) ms"
     }
 
@@ -218,7 +228,8 @@ struct CristianNTP: System {
     private static var leaseCheckInterval: Duration { .milliseconds(500) }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      let length = request.length, now = reading(io)
+      let length = request.length
+      let now = reading(io)
       leases.append(Lease(call: call, length: length, end: now + length))
       lookAgain(&io)
     }

@@ -130,7 +130,9 @@ struct GossipTrio: System {
     private var call: CallID?
 
     init(id: NodeID, nodes: [NodeID], trio: GossipTrio, disk: Disk, isNew: Bool) {
-      (self.trio, self.disk, self.isNew) = (trio, disk, isNew)
+      self.trio = trio
+      self.disk = disk
+      self.isNew = isNew
       peers = nodes.filter { $0 != id }
       mutex = LamportMutex(id: id, nodes: nodes)
     }

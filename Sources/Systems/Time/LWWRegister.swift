@@ -63,7 +63,8 @@ struct LWWRegister: System {
     /// Microseconds of a clock, or how many writes came before it and one.
     var stamp: Int64
     var node: NodeID
-    var key: String, value: String
+    var key: String
+    var value: String
     /// The number of the operation that wrote it, which decides if stamp and replica are equal.
     var call: Int
     static func < (a: Version, b: Version) -> Bool {
@@ -92,7 +93,8 @@ struct LWWRegister: System {
     }
     enum Timer: String, CaseIterable, NamedKinds { case retry }
 
-    let id: NodeID, peers: [NodeID]
+    let id: NodeID
+    let peers: [NodeID]
     fileprivate(set) var settings: LWWRegister
     private(set) var disk: Disk
     /// The versions that each peer may not have yet.
@@ -100,7 +102,10 @@ struct LWWRegister: System {
     fileprivate private(set) var overruled = 0
 
     init(id: NodeID, peers: [NodeID], settings: LWWRegister, disk: Disk) {
-      (self.id, self.peers, self.settings, self.disk) = (id, peers, settings, disk)
+      self.id = id
+      self.peers = peers
+      self.settings = settings
+      self.disk = disk
       owed = peers.map { _ in disk.versions }
     }
     private func version(of key: String) -> Version? { disk.versions.first { $0.key == key } }

@@ -134,8 +134,10 @@ struct TokenBank: System {
     }
     /// An audit at the branch that began it.
     struct Audit: Sendable, CustomStringConvertible {
-      let call: CallID, rule: Rule
-      var held = 0, moving = 0
+      let call: CallID
+      let rule: Rule
+      var held = 0
+      var moving = 0
       /// The number of branches that have not reported yet.
       var missing: Int
       var isComplete: Bool { missing == 0 }
@@ -143,13 +145,16 @@ struct TokenBank: System {
     }
     /// This branch's part of an audit with markers.
     private struct Recording: Sendable {
-      let audit: Int, by: NodeID, held: Int
+      let audit: Int
+      let by: NodeID
+      let held: Int
       var moving = 0
       /// The branches whose marker has not arrived. What comes from them was sent before it.
       var open: [NodeID]
     }
 
-    private let id: NodeID, peers: [NodeID]
+    private let id: NodeID
+    private let peers: [NodeID]
     /// The coins of all branches at the start.
     fileprivate let wealth: Int
     fileprivate(set) var bank: TokenBank
@@ -158,7 +163,9 @@ struct TokenBank: System {
     private var isPaying = false
 
     fileprivate init(_ id: NodeID, _ nodes: [NodeID], _ bank: TokenBank, _ disk: Disk) {
-      (self.id, self.bank, self.disk) = (id, bank, disk)
+      self.id = id
+      self.bank = bank
+      self.disk = disk
       peers = nodes.filter { $0 != id }
       wealth = 100 + 300 * nodes.count
     }

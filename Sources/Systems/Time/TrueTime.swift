@@ -135,23 +135,33 @@ extension TrueTime {
 
   /// A transaction that its shard has committed.
   struct Committed: Equatable, Sendable {
-    let number: Int, key: String, stamp: Instant, epsilon: Duration, wait: Duration
+    let number: Int
+    let key: String
+    let stamp: Instant
+    let epsilon: Duration
+    let wait: Duration
   }
   /// Two transactions whose stamps contradict the order in which they happened.
   struct Contradiction: Equatable, Sendable {
-    let first: Int, firstStamp: Instant, second: Int, secondStamp: Instant
+    let first: Int
+    let firstStamp: Instant
+    let second: Int
+    let secondStamp: Instant
   }
   /// The user's transactions and answers, in the order in which the user saw them, which needs no clock.
   struct Notebook: Sendable {
     /// A transaction that is not answered yet.
     struct Open: Sendable {
-      let number: Int, key: String
+      let number: Int
+      let key: String
       /// The transaction with the largest stamp among those that had returned when this one began.
       fileprivate let floor: (number: Int, stamp: Instant)?
       fileprivate let call: Int
     }
     fileprivate struct Call: Sendable {
-      let id: CallID, began: Instant, count: Int
+      let id: CallID
+      let began: Instant
+      let count: Int
       /// The keys of the transactions that begin later, each when the one before it has returned.
       var rest: [String]
       var left: Int
@@ -217,13 +227,16 @@ extension TrueTime {
     }
     /// A transaction at its shard. It has no stamp while another one has locked its key.
     struct Job: Sendable {
-      let number: Int, key: String, user: NodeID
+      let number: Int
+      let key: String
+      let user: NodeID
       var stamp: Instant?
       var began = Instant.zero
       var epsilon = Duration.zero
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate(set) var settings: TrueTime
     private(set) var disk: Disk
     private(set) var jobs: [Job] = []
@@ -233,7 +246,10 @@ extension TrueTime {
     private var epsilonNow: Duration
 
     init(id: NodeID, nodes: [NodeID], settings: TrueTime, disk: Disk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
       epsilonNow = settings.epsilon
     }
     private var isUser: Bool { id == nodes.first }

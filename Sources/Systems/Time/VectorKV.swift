@@ -229,7 +229,8 @@ extension VectorKV {
     }
     /// A write that this replica took. The protocol does not use this record; tables and checks do.
     struct Written: Sendable {
-      let key: String, version: Version
+      let key: String
+      let version: Version
       /// The number of versions that the write knew of and replaced.
       let replaced: Int
     }
@@ -267,7 +268,8 @@ extension VectorKV {
       }
     }
 
-    let id: NodeID, nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate(set) var settings: VectorKV
     private(set) var disk: Disk
     /// The writes of each key that each node has confirmed.
@@ -275,7 +277,10 @@ extension VectorKV {
     private var isWaiting = false
 
     init(id: NodeID, nodes: [NodeID], settings: VectorKV, disk: Disk) {
-      (self.id, self.nodes, self.settings, self.disk) = (id, nodes, settings, disk)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
       confirmed = nodes.map { _ in [:] }
     }
     private var peers: [NodeID] { nodes.filter { $0 != id } }
@@ -375,7 +380,8 @@ extension VectorKV {
       }
     }
     private mutating func take(_ versions: [Version], of key: String, _ io: inout Effects<Self>) {
-      let (old, rule) = (disk.versions(of: key), settings.rule)
+      let old = disk.versions(of: key)
+      let rule = settings.rule
       disk.count = versions.map(\.count).reduce(disk.count, max)
       keep(versions, of: key)
       let new = disk.versions(of: key)

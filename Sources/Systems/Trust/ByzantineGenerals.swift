@@ -19,7 +19,9 @@ struct ByzantineGenerals: System {
   enum Tale: String, CaseIterable, Sendable { case attack, retreat, nothing, random }
   var generals = 4
   var traitor = Traitor.bob
-  var toAnn = Tale.random, toBob = Tale.random, toCal = Tale.random
+  var toAnn = Tale.random
+  var toBob = Tale.random
+  var toCal = Tale.random
   var order = Order.attack
   var tie = Tie.retreat
   var isSigned = false
@@ -96,7 +98,8 @@ struct ByzantineGenerals: System {
 
   /// What somebody says that the commander has ordered.
   struct Claim: Sendable, CustomStringConvertible {
-    let battle: Int64, order: Order
+    let battle: Int64
+    let order: Order
     /// The order for which the enclosed signature was made. Only the commander's key makes one.
     let signature: Order?
     var isGenuine: Bool { signature == order }
@@ -112,7 +115,8 @@ struct ByzantineGenerals: System {
     }
     enum Timer: String, CaseIterable, NamedKinds { case begin, report, decide }
 
-    private let id: NodeID, nodes: [NodeID]
+    private let id: NodeID
+    private let nodes: [NodeID]
     fileprivate var settings: ByzantineGenerals
     /// The settings when this battle began, so that nobody changes sides in the middle of one.
     private var rules: ByzantineGenerals
@@ -124,11 +128,15 @@ struct ByzantineGenerals: System {
     fileprivate private(set) var decisions = 0
     private var caught: NodeID?
     /// What it has told the lieutenants in this battle, if that was a lie, and in the earlier ones.
-    private var trick: [Order?]?, tricks: Set<[Order?]> = []
+    private var trick: [Order?]?
+    private var tricks: Set<[Order?]> = []
     private static let round = Duration.milliseconds(350)
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: ByzantineGenerals) {
-      (self.id, self.nodes, self.settings, rules) = (id, nodes, settings, settings)
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      rules = settings
       claims = nodes.map { _ in nil }
     }
     fileprivate var isCommander: Bool { id.index == 0 }
@@ -168,7 +176,9 @@ struct ByzantineGenerals: System {
       switch timer {
       case .begin:
         (battle, rules) = (io.monotonic.microseconds / 1_000_000 + 1, settings)
-        (decision, caught, trick) = (nil, nil, nil)
+        decision = nil
+        caught = nil
+        trick = nil
         claims = nodes.map { _ in nil }
         if isCommander { tell(rules.order, &io) } else { io.setTimer(.report, after: Self.round) }
         io.setTimer(.decide, after: Self.round * 2)
@@ -211,7 +221,8 @@ struct ByzantineGenerals: System {
       io.note("decides to \(order.rawValue)")
     }
     private var majority: Order {
-      let attacks = claims.count { $0?.order == .attack }, retreats = others.count - attacks
+      let attacks = claims.count { $0?.order == .attack }
+      let retreats = others.count - attacks
       if attacks != retreats { return attacks > retreats ? .attack : .retreat }  // OM(1), step 3
       switch rules.tie {
       case .retreat: return .retreat

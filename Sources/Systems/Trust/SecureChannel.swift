@@ -65,7 +65,8 @@ struct SecureChannel: System {
 extension SecureChannel {
   /// An order as it travels on the line.
   struct Order: Sendable, Readable {
-    var bits: UInt8, number: Int
+    var bits: UInt8
+    var number: Int
     /// Makes the key stream differ from order to order; nil if the amount is not encrypted.
     var nonce: UInt64?
     var mac: UInt64?
@@ -80,7 +81,8 @@ extension SecureChannel {
     }
   }
 
-  private static let cipherKey: UInt64 = 0x5EC2_E701, macKey: UInt64 = 0x5EC2_E702
+  private static let cipherKey: UInt64 = 0x5EC2_E701
+  private static let macKey: UInt64 = 0x5EC2_E702
   private static func hash(_ words: [UInt64], key: UInt64) -> UInt64 {
     words.reduce(key) { state, word in
       var mixer = SplitMix64(state: state ^ word)
@@ -155,7 +157,8 @@ extension SecureChannel {
       var paid: [Value] = []
       /// For the promises only: which orders were paid, and how many payments were wrong.
       var settled: Set<Int> = []
-      var altered = 0, repeated = 0
+      var altered = 0
+      var repeated = 0
       var fields: [Field] {
         [Field(name: "seq", value: .int(number)), Field(name: "paid", value: .list(paid))]
       }
@@ -171,7 +174,10 @@ extension SecureChannel {
     private var verdict: Verdict?
 
     init(_ role: Role, _ settings: SecureChannel, _ disk: Disk) {
-      (self.role, self.settings, self.disk, number) = (role, settings, disk, disk.number)
+      self.role = role
+      self.settings = settings
+      self.disk = disk
+      number = disk.number
     }
     static let fields: [NodeField<Party>] = [
       NodeField("bits", .text, "the latest amount in binary, as this node sees it") {
@@ -231,7 +237,8 @@ extension SecureChannel {
         verdict = .replayed
         return io.note("rejects order \(order.number) as a replay: it has already paid order \(number)")
       }
-      (self.amount, verdict) = (amount, .ok)
+      self.amount = amount
+      verdict = .ok
       // Only now, or a forged number could lock the customer out.
       number = max(number, order.number)  // RFC 4303, 3.4.3
       disk.number = settings.persist ? number : 0

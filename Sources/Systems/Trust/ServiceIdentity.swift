@@ -80,7 +80,9 @@ extension ServiceIdentity {
     let expiry: Instant
   }
   struct Question: Sendable, CustomStringConvertible {
-    let topic: Topic, user: User, token: Token?
+    let topic: Topic
+    let user: User
+    let token: Token?
     /// The way back for the answer. It stands for the open connections, so no check may look at it.
     let call: CallID
     var waiting: [NodeID] = []
@@ -144,7 +146,8 @@ extension ServiceIdentity {
       var kind: Int { 0 }
     }
 
-    private let role: Role?, nodes: [NodeID]
+    private let role: Role?
+    private let nodes: [NodeID]
     fileprivate var settings: ServiceIdentity
     /// The latest token of each user, in the order in which it saw them.
     private var tokens: [Token] = []
@@ -154,7 +157,9 @@ extension ServiceIdentity {
     private var page = Value.none
 
     init(_ role: Role?, nodes: [NodeID], settings: ServiceIdentity) {
-      (self.role, self.nodes, self.settings) = (role, nodes, settings)
+      self.role = role
+      self.nodes = nodes
+      self.settings = settings
     }
     static let fields: [NodeField<Service>] = [
       NodeField("page", .text, "on the gateway: whether the latest page could be shown") { $0.page },
@@ -188,7 +193,8 @@ extension ServiceIdentity {
       io.setTimer(.timeout(call), after: .seconds(1))
       switch (role, request) {
       case (.gateway, .page(let topic, let user)):
-        let scope = settings.check == .scoped ? topic : nil, expiry = io.clock + settings.lifetime
+        let scope = settings.check == .scoped ? topic : nil
+        let expiry = io.clock + settings.lifetime
         let token = settings.hasTokens ? Token(subject: user, scope: scope, expiry: expiry) : nil
         keep(token)
         page = .text("loading")

@@ -17,14 +17,22 @@ struct Workshop: System {
     case unsaid, nothing, availability, consistency, latency, security
   }
   var brief = Brief.bank
-  var servers = 1, replicas = 1, shards = 1
+  var servers = 1
+  var replicas = 1
+  var shards = 1
   var copying = Copying.quorum
-  var balancer = false, cache = false, breaker = false, queue = false, identity = false
+  var balancer = false
+  var cache = false
+  var breaker = false
+  var queue = false
+  var identity = false
   var bet = Bet.unsaid
   var crashes = false
 
   /// When the load rises, when the last user has come, and when the test is over, in microseconds.
-  static let rush: Int64 = 60_000_000, closing: Int64 = 117_000_000, end: Int64 = 120_000_000
+  static let rush: Int64 = 60_000_000
+  static let closing: Int64 = 117_000_000
+  static let end: Int64 = 120_000_000
   /// The seconds at which the monkey strikes. The gaps are for the partitions of a scenario.
   static let strikes: [Int64] = [4, 12, 20, 44, 52, 64, 72, 80, 104, 110]
   /// The seconds at which the furnace in the east becomes too hot.
@@ -71,7 +79,8 @@ struct Workshop: System {
     Invariant<Machine>("the bank never returns a stale balance or loses a write") { machines in
       // The users come first, unless they are down.
       guard machines.count >= 2, machines[0].design.brief == .bank else { return true }
-      let one = machines[0].users, other = machines[1].users
+      let one = machines[0].users
+      let other = machines[1].users
       return !one.isLastOutdated(beside: other) && !other.isLastOutdated(beside: one)
     },
     Invariant("with auth on, no attacker is served") { machines in

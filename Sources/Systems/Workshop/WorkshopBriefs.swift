@@ -80,7 +80,9 @@ extension Workshop {
 
   /// What became of an objective, and the requests that count against it.
   struct Finding {
-    let measured: Value, isKept: Bool, against: [Visit]
+    let measured: Value
+    let isKept: Bool
+    let against: [Visit]
 
     /// What happened to these requests most often. A second cause counts if it explains a fifth of them.
     var causes: [String] {
@@ -97,7 +99,8 @@ extension Workshop {
   /// Judges the notebooks of all users. No machine could do that, because it compares both regions.
   struct Audit {
     /// The honest requests that are over, and the forged ones that were served.
-    let visits: [Visit], thefts: [Visit]
+    let visits: [Visit]
+    let thefts: [Visit]
     private let machines: [Machine]
 
     init(_ machines: [Machine]) {
@@ -115,7 +118,8 @@ extension Workshop {
         let missing = visits.filter { visit in !stores.contains { $0[visit.request.key] != nil } }
         return share(without: missing, percent)
       case .p99(let most):
-        let times = visits.map(\.latency).ordered(), slow = visits.filter { $0.latency > most * 1_000 }
+        let times = visits.map(\.latency).ordered()
+        let slow = visits.filter { $0.latency > most * 1_000 }
         return time(times.isEmpty ? nil : times[(times.count * 99 + 99) / 100 - 1], most, slow)
       case .alarm(let most): return alarm(within: most)
       case .linearizable: return none(of: misordered, "wrong")
@@ -133,7 +137,8 @@ extension Workshop {
 
     /// The alarm sounds when a web server has confirmed the first hot reading.
     private func alarm(within most: Int64) -> Finding {
-      var worst: Int64?, late: [Visit] = []
+      var worst: Int64?
+      var late: [Visit] = []
       for fire in Workshop.fires {
         let hot = visits.filter { $0.request.region == 1 && $0.begin >= fire * 1_000_000 }
         guard let first = hot.min(by: { $0.begin < $1.begin }), let last = hot.last else { continue }
@@ -181,7 +186,8 @@ extension Workshop {
       "whether the prediction was right", god: true
     ) { run in
       guard run.isTested else { return .text("pending") }
-      let broken = run.brokenTopics, bet = run.system.bet
+      let broken = run.brokenTopics
+      let bet = run.system.bet
       return .text(broken.contains(bet) || broken.isEmpty && bet == .nothing ? "right" : "wrong")
     },
     Metric("unserved", .int, "how many legitimate requests got no response") { run in

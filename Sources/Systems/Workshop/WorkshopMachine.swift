@@ -5,7 +5,8 @@ import Engine
 extension Workshop {
   /// Orders the writes to one key. The number of the request decides between equal counters.
   struct Version: Comparable, Sendable {
-    let counter: Int, request: Int
+    let counter: Int
+    let request: Int
     static let zero = Version(counter: 0, request: 0)
     static func < (a: Version, b: Version) -> Bool { (a.counter, a.request) < (b.counter, b.request) }
   }
@@ -26,7 +27,10 @@ extension Workshop {
   struct UserRequest: Sendable, CustomStringConvertible {
     /// Even in the west, odd in the east.
     let id: Int
-    let key: Int, isWrite: Bool, isForged: Bool, cause: Cause?
+    let key: Int
+    let isWrite: Bool
+    let isForged: Bool
+    let cause: Cause?
     /// The newest version of the key to which the user has seen a reply.
     let expected: Version
     var region: Int { id % 2 }
@@ -98,7 +102,9 @@ extension Workshop {
       }
     }
     struct Disk: Sendable, Readable {
-      let asked: Int, entries: [Int: Entry], outbox: Outbox
+      let asked: Int
+      let entries: [Int: Entry]
+      let outbox: Outbox
       var fields: [Field] {
         [Field(name: "keys", value: .int(entries.count)), Field(name: "log", value: .int(outbox.log.count))]
       }
@@ -106,15 +112,22 @@ extension Workshop {
 
     let role: Role?
     var design: Workshop
-    private(set) var users = Users(), store = Store()
-    private var server = WebServer(), outbox = Outbox()
+    private(set) var users = Users()
+    private(set) var store = Store()
+    private var server = WebServer()
+    private var outbox = Outbox()
     /// The machines that the monkey has not crashed yet.
     private var spared: [NodeID] = []
 
-    init(role: Role?, design: Workshop) { (self.role, self.design) = (role, design) }
+    init(role: Role?, design: Workshop) {
+      self.role = role
+      self.design = design
+    }
     var disk: Disk { Disk(asked: users.asked, entries: store.entries, outbox: outbox) }
     mutating func restore(_ disk: Disk) {
-      (users.asked, store.entries, outbox) = (disk.asked, disk.entries, disk.outbox)
+      users.asked = disk.asked
+      store.entries = disk.entries
+      outbox = disk.outbox
     }
     mutating func keepMeasures(of last: Machine) { users.keepMeasures(of: last.users) }
 

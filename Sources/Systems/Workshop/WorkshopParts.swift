@@ -5,7 +5,11 @@ import Engine
 extension Workshop {
   /// A request that is over, as its user has noted it. Times are in microseconds.
   struct Visit: Sendable {
-    let request: UserRequest, begin: Int64, end: Int64, outcome: Outcome, version: Version
+    let request: UserRequest
+    let begin: Int64
+    let end: Int64
+    let outcome: Outcome
+    let version: Version
     /// Whether it is a read that misses a post, though the user had seen a reply to that post.
     let missesCause: Bool
     var isTheft: Bool { request.isForged && outcome.isAnswer }
@@ -16,15 +20,20 @@ extension Workshop {
   /// All users of one region. Each asks without waiting for the others.
   struct Users: Sendable {
     private struct Call: Sendable {
-      let request: UserRequest, begin: Int64
+      let request: UserRequest
+      let begin: Int64
       var untried: [NodeID]
       var isAccepted = false
     }
     static let patience = Duration.seconds(2)
-    private static let keys: Int64 = 8, thiefEvery = 50
+    private static let keys: Int64 = 8
+    private static let thiefEvery = 50
 
     var asked = 0
-    private(set) var visits: [Visit] = [], served = 0, failed = 0, isFailing = false
+    private(set) var visits: [Visit] = []
+    private(set) var served = 0
+    private(set) var failed = 0
+    private(set) var isFailing = false
     private var calls: [Int: Call] = [:]
     private var lastRead: Cause?
     /// For each key, the newest post to which these users have seen a reply.
@@ -33,7 +42,10 @@ extension Workshop {
     private var told: [Int: [(time: Int64, version: Version)]] = [:]
 
     mutating func keepMeasures(of last: Users) {
-      (visits, told, served, failed) = (last.visits, last.told, last.served, last.failed)
+      visits = last.visits
+      told = last.told
+      served = last.served
+      failed = last.failed
     }
     /// Whether an answer has an older version than these users were told before it was asked for.
     func outdates(_ visit: Visit) -> Bool {
@@ -46,13 +58,15 @@ extension Workshop {
       visits.last.map { outdates($0) || others.outdates($0) } ?? false
     }
     func expectNext(_ io: inout Effects<Machine>) {
-      let now = io.monotonic.microseconds, mean: Int64 = now < rush ? 500_000 : 125_000
+      let now = io.monotonic.microseconds
+      let mean: Int64 = now < rush ? 500_000 : 125_000
       guard now < closing else { return }
       io.setTimer(.arrive, after: .microseconds(io.random.microseconds(mean / 2, through: mean * 3 / 2)))
     }
     mutating func arrive(in region: Int, _ design: Workshop, _ io: inout Effects<Machine>) {
       asked += 1
-      let id = 2 * asked + region, isForged = asked % Self.thiefEvery == 0
+      let id = 2 * asked + region
+      let isForged = asked % Self.thiefEvery == 0
       // Each reading of a sensor is kept, so it has a key of its own.
       let key = design.brief == .sensors ? id : Int(io.random.below(Self.keys))
       let isWrite = io.random.below(100) < design.brief.writes
@@ -109,14 +123,19 @@ extension Workshop {
   /// A web server. Each request that waits for stores holds one of its threads.
   struct WebServer: Sendable {
     private struct Job: Sendable {
-      let request: UserRequest, user: NodeID, permit: CircuitBreaker.Permit?
+      let request: UserRequest
+      let user: NodeID
+      let permit: CircuitBreaker.Permit?
       var untried: [NodeID]
       /// The stores that have answered in this phase, and the newest entry among their answers.
-      var heard: [NodeID] = [], newest: Entry
-      var isUnanimous = true, isPutting = false
+      var heard: [NodeID] = []
+      var newest: Entry
+      var isUnanimous = true
+      var isPutting = false
       var failure = Outcome.noStore
     }
-    private static let threads = 8, freshness: Int64 = 10_000_000
+    private static let threads = 8
+    private static let freshness: Int64 = 10_000_000
     /// There are a tenth of the calls for which the usual settings are made.
     private static let tripping = CircuitBreaker.Settings(window: 2_000_000, volumeThreshold: 2)
 
@@ -133,8 +152,10 @@ extension Workshop {
       _ io: inout Effects<Machine>
     ) {
       guard jobs[request.id] == nil else { return }
-      let now = io.monotonic.microseconds, shard = request.key % design.shards
-      let known = seen[request.key], empty = Entry(key: request.key)
+      let now = io.monotonic.microseconds
+      let shard = request.key % design.shards
+      let known = seen[request.key]
+      let empty = Entry(key: request.key)
       if design.identity, request.isForged { return answer(request, .denied, empty, to: user, &io) }
       if jobs.count >= Self.threads { return answer(request, .serverFull, empty, to: user, &io) }
       if design.queue, request.isWrite {
@@ -192,7 +213,8 @@ extension Workshop {
       guard job.heard.count > design.replicas / 2 else { return }
       if job.isPutting || job.isUnanimous && !job.request.isWrite { return finish(id, .quorum, design, &io) }
       if job.request.isWrite { job.newest = job.newest.overwritten(by: job.request) }
-      (job.heard, job.isPutting) = ([], true)
+      job.heard = []
+      job.isPutting = true
       jobs[id] = job
       io.broadcast(.put(id, job.newest), to: design.stores(of: entry.key % design.shards))
     }

@@ -25,7 +25,8 @@ enum CommandsHelp {
   /// All verbs below a command with their abstracts, including the verbs below them.
   private static func verbs(of command: any ParsableCommand.Type, prefix: String = "") -> [(String, String)] {
     command.configuration.subcommands.flatMap { verb -> [(String, String)] in
-      let about = verb.configuration, name = prefix + (about.commandName ?? "")
+      let about = verb.configuration
+      let name = prefix + (about.commandName ?? "")
       return about.shouldDisplay ? [(name, about.abstract)] + verbs(of: verb, prefix: name + " ") : []
     }
   }

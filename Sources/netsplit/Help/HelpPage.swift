@@ -48,7 +48,8 @@ struct HelpPage {
 
   /// Splits a paragraph at spaces. Text between back quotes is one word.
   private static func words(of paragraph: String) -> [String] {
-    var words: [String] = [], isQuoted = false
+    var words: [String] = []
+    var isQuoted = false
     for part in paragraph.split(separator: " ") {
       if isQuoted { words[words.count - 1] += " " + part } else { words.append(String(part)) }
       if part.count(where: { $0 == "`" }) % 2 == 1 { isQuoted.toggle() }

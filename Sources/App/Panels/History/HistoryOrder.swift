@@ -22,7 +22,12 @@ extension HistoryPanel {
     guard play.fog == nil, given != nil || play.lesson?.layout.judge == .learner else { return nil }
     return ShownOrder(given ?? [], by: OrderJudge(play.world), flawed: flawed)
   }
-  mutating func forgetOrder() { (given, flawed, isSettled, isJudged) = (nil, nil, false, false) }
+  mutating func forgetOrder() {
+    given = nil
+    flawed = nil
+    isSettled = false
+    isJudged = false
+  }
   /// Another page may speak of other operations.
   mutating func turnPage() {
     forgetOrder()
@@ -52,13 +57,15 @@ extension HistoryPanel {
   }
   mutating func order(_ order: GivenOrder, in play: inout Play) {
     isJudged = false
-    let judge = OrderJudge(play.world), count = judge.operations.count
+    let judge = OrderJudge(play.world)
+    let count = judge.operations.count
     guard play.fog == nil else { return play.say("One node can't judge this. Press V to leave its view.") }
     guard count > 0 else { return play.say("No reads or writes yet. Press i to send a request.") }
     let named = if case .order(let steps) = order { steps } else { [] as [Int] }
     if let unknown = named.first(where: { $0 >= count }) { return say(.unknown(unknown), judge, in: &play) }
     play.isPlaying = false
-    (flawed, isSettled) = (nil, false)
+    flawed = nil
+    isSettled = false
     if play.layout[Self.id] == nil { play.focus = Self.id }
     if case .order(let steps) = order {
       given = steps
@@ -72,7 +79,8 @@ extension HistoryPanel {
     }
     let flaw = judge.flaw(of: order)
     if case .unknown? = flaw { return say(flaw, judge, in: &play) }
-    (isJudged, isSettled) = (true, flaw == nil)
+    isJudged = true
+    isSettled = flaw == nil
     play.note(.order(order))
     flawed = flaw?.operation
     if let flaw { return say(flaw, judge, in: &play) }
@@ -86,7 +94,8 @@ extension HistoryPanel {
   /// What has a number by now, and what has none.
   private func tellStep(_ order: [Int], _ missing: [Int], _ judge: OrderJudge, in play: inout Play) {
     guard let last = order.last, let value = judge.steps(of: order).values.last else { return }
-    let operation = judge.operations[last], letters = missing.map(GivenOrder.letter)
+    let operation = judge.operations[last]
+    let letters = missing.map(GivenOrder.letter)
     let rest = letters.count == 1 ? "\(letters[0]) has" : "\(letters.joined(separator: ", ")) have"
     let state = "\(operation.key ?? "") is \(value == .none ? "nothing" : brief(value))"
     play.status = "Step \(order.count) is \(GivenOrder.letter(last)), so \(state). \(rest) no number yet."

@@ -39,7 +39,8 @@ struct HistoryPanel: Panel {
   /// The operation at which it was found to be wrong.
   var flawed: Int?
   /// Whether the last claim was one, and whether it was right.
-  var isJudged = false, isSettled = false
+  var isJudged = false
+  var isSettled = false
 
   mutating func follow(_ play: Play) { checks.follow(play.session) }
 
@@ -84,7 +85,9 @@ struct HistoryPanel: Panel {
     return out
   }
   private func operationLines(in play: Play) -> [String] {
-    let order = shownOrder(in: play), fog = play.fog, roster = play.roster
+    let order = shownOrder(in: play)
+    let fog = play.fog
+    let roster = play.roster
     return play.world.history.filter { fog == nil || $0.client == fog }.suffix(8).map { operation in
       let letter = order?.steps[operation.number].map { "\($0.letter): " } ?? ""
       let words = letter + operation.words.map(\.text).joined(separator: " ")
@@ -107,7 +110,8 @@ struct HistoryPanel: Panel {
   /// From what breaks the order, which is listed first, to the newest.
   mutating func move(_ move: Action.Move, in play: inout Play) {
     play.isPlaying = false
-    let stuck = broken(in: play)?.stuck, seen = play.seenScene.history
+    let stuck = broken(in: play)?.stuck
+    let seen = play.seenScene.history
     let numbers = seen.filter { !isJudging(in: play) || $0.canBeOrdered }.map(\.number)
     guard let newest = numbers.last else {
       return play.say("No requests yet. Press i to send one.")
@@ -136,7 +140,8 @@ struct HistoryPanel: Panel {
 
   /// `east asked for read cart=1 at 4.600 s and was told ok by n2 at 4.602 s.`
   private func sentence(_ operation: Operation, in play: Play) -> String {
-    let client = play.roster.name(operation.client), node = play.roster.name(operation.node)
+    let client = play.roster.name(operation.client)
+    let node = play.roster.name(operation.node)
     let asked = "\(client): \(operation.spoken), sent at \(clock(play.localTime(operation.invoked))) s"
     guard let returned = operation.returned else { return asked + "; no answer yet." }
     let time = clock(play.localTime(returned))
@@ -176,7 +181,8 @@ struct HistoryPanel: Panel {
   }
   /// The message that ended an operation: the receipt of the same instant before its end.
   private func answer(endingAt end: Int, _ client: NodeID, in play: Play) -> Int? {
-    let world = play.world, time = world.traceEvent(end).time
+    let world = play.world
+    let time = world.traceEvent(end).time
     for index in stride(from: end - 1, through: max(0, end - 100), by: -1) {
       let event = world.traceEvent(index)
       if event.time < time { return nil }

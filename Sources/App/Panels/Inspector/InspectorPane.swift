@@ -19,8 +19,12 @@ package struct InspectorPane: Pane {
     _ scene: Scene, selection: Selection?, theme: Theme, fog: NodeID? = nil, isFocused: Bool = false,
     cursor: Int = 0
   ) {
-    (self.scene, self.selection, self.theme) = (scene, selection, theme)
-    (self.fog, self.isFocused, self.cursor) = (fog, isFocused, cursor)
+    self.scene = scene
+    self.selection = selection
+    self.theme = theme
+    self.fog = fog
+    self.isFocused = isFocused
+    self.cursor = cursor
     details = InspectorDetails()
   }
 
@@ -134,7 +138,8 @@ package struct InspectorPane: Pane {
 
   /// Which of the lines that the cursor can be at is drawn at a place.
   func stop(at point: Point, in rect: Rect) -> Int? {
-    let inside = rect.inset(by: 1), rows = content.rows
+    let inside = rect.inset(by: 1)
+    let rows = content.rows
     let lines = laid(rows, width: inside.width - 2)
     let chosen = isFocused ? row(at: cursor, of: rows) : nil
     let index = top(lines, chosen: chosen, height: inside.height) + point.y - inside.y

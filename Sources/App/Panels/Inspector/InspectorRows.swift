@@ -18,7 +18,10 @@ struct InspectorRow {
   enum Subject: Equatable { case field(String), disk(String), timer(String), condition, clock, lamport }
   var body: Body
   var subject: Subject?
-  init(_ body: Body, _ subject: Subject? = nil) { (self.body, self.subject) = (body, subject) }
+  init(_ body: Body, _ subject: Subject? = nil) {
+    self.body = body
+    self.subject = subject
+  }
 
   /// Whether the cursor stops here.
   var isStop: Bool {
@@ -59,7 +62,9 @@ struct InspectorDetails: Sendable {
 
 /// What a node believes, held against what is true.
 struct BeliefCheck: Equatable, Sendable {
-  let field: String, sentence: String, isTrue: Bool
+  let field: String
+  let sentence: String
+  let isTrue: Bool
 
   static func all(of id: NodeID, in scene: Scene, _ fields: [FieldSchema]) -> [BeliefCheck] {
     guard let view = scene.node(id), view.condition != .down, let inspection = view.inspection else {
@@ -134,7 +139,8 @@ extension InspectorPane {
     }
     if !node.timers.isEmpty { rows += InspectorRow.heading("Timers") }
     for timer in node.timers.sorted(by: { $0.due < $1.due }) {
-      let all = Double((timer.due - timer.set).inMicroseconds), left = timer.due - scene.now
+      let all = Double((timer.due - timer.set).inMicroseconds)
+      let left = timer.due - scene.now
       let share = all > 0 ? Double(left.inMicroseconds) / all : 0
       let name = timer.about.isEmpty ? timer.name : "\(timer.name) \(timer.about)"
       rows.append(.init(.bar(name, share, "in \(brief(left))"), .timer(timer.name)))

@@ -15,7 +15,10 @@ package struct LessonPane: Pane {
   package var keys: [String]?
 
   package init(_ view: LessonView, offset: Int = 0, theme: Theme, isFocused: Bool = false) {
-    (self.view, self.offset, self.theme, self.isFocused) = (view, offset, theme, isFocused)
+    self.view = view
+    self.offset = offset
+    self.theme = theme
+    self.isFocused = isFocused
   }
 
   /// Longer lines are hard to read.

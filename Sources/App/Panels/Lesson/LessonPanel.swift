@@ -26,7 +26,8 @@ struct LessonPanel: Panel {
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ play: Play, _ frame: PanelFrame) {
     guard var pane = play.lessonPane(frame.theme) else { return }
-    (pane.offset, pane.isFocused) = (offset, play.focus == Self.id)
+    pane.offset = offset
+    pane.isFocused = play.focus == Self.id
     pane.draw(on: &canvas, in: rect)
   }
 
@@ -42,7 +43,10 @@ struct LessonPanel: Panel {
     scroll(by: step, in: play)
     return true
   }
-  mutating func turnPage() { (offset, foundRow) = (0, nil) }
+  mutating func turnPage() {
+    offset = 0
+    foundRow = nil
+  }
   private mutating func scrollToHints(in play: Play) {
     offset = play.layout[Self.id].flatMap { pane(play)?.offset(showingHintsIn: $0) } ?? 0
   }
@@ -77,7 +81,8 @@ struct LessonPanel: Panel {
 
   mutating func find(_ step: Int, isFirst: Bool, in play: inout Play) {
     guard let pane = pane(play), let rect = play.layout[Self.id] else { return }
-    let rows = pane.text(in: rect), needle = play.needle.lowercased()
+    let rows = pane.text(in: rect)
+    let needle = play.needle.lowercased()
     let hits = rows.indices.filter { rows[$0].lowercased().contains(needle) }
     let now = foundRow ?? (step > 0 ? offset - 1 : offset)
     let from = isFirst ? offset - 1 : now

@@ -10,10 +10,13 @@ package struct LessonView: Equatable, Sendable {
   /// A question before it is committed, after it, and when it is scored.
   package struct Quiz: Equatable, Sendable {
     package struct Option: Equatable, Sendable {
-      package var text: String, reason: String
+      package var text: String
+      package var reason: String
       package var isRight: Bool
       package init(_ text: String, reason: String, isRight: Bool = false) {
-        (self.text, self.reason, self.isRight) = (text, reason, isRight)
+        self.text = text
+        self.reason = reason
+        self.isRight = isRight
       }
     }
     package enum State: Hashable, Sendable {
@@ -27,10 +30,13 @@ package struct LessonView: Equatable, Sendable {
     package var options: [Option]
     package var isPrediction: Bool
     /// Counted from 1.
-    package var picked: Int?, sure: Int?
+    package var picked: Int?
+    package var sure: Int?
     package var state = State.open
     package init(_ prompt: String, _ options: [Option], isPrediction: Bool) {
-      (self.prompt, self.options, self.isPrediction) = (prompt, options, isPrediction)
+      self.prompt = prompt
+      self.options = options
+      self.isPrediction = isPrediction
     }
     /// The text of the option that was picked.
     var pickedText: String {
@@ -46,12 +52,18 @@ package struct LessonView: Equatable, Sendable {
     var isRight: Bool { picked.map { options.indices.contains($0 - 1) && options[$0 - 1].isRight } ?? false }
   }
   package struct Part: Equatable, Sendable {
-    package var label: String, holds: Bool
-    package init(_ label: String, _ holds: Bool) { (self.label, self.holds) = (label, holds) }
+    package var label: String
+    package var holds: Bool
+    package init(_ label: String, _ holds: Bool) {
+      self.label = label
+      self.holds = holds
+    }
   }
   /// A run that plays by itself: how far it is (0 to 1), and where it ends.
   package struct Run: Equatable, Sendable {
-    package var name: String, progress: Double, end: String
+    package var name: String
+    package var progress: Double
+    package var end: String
     /// Why it has paused by itself, where it is now.
     package var pause: String?
   }
@@ -59,9 +71,11 @@ package struct LessonView: Equatable, Sendable {
   package struct Replay: Equatable, Sendable { package var run: String, command: String, isReady: Bool }
 
   /// The titles of the lesson and of its step.
-  package var lesson: String, title: String
+  package var lesson: String
+  package var title: String
   /// Counted from 1.
-  package var step: Int, stepCount: Int
+  package var step: Int
+  package var stepCount: Int
   package var prose: [String] = []
   /// The keys to press on this page.
   package var instruction: String?
@@ -70,12 +84,17 @@ package struct LessonView: Equatable, Sendable {
   package var task = Page.Task.read
   /// What belongs to the task: its question, the parts of its goal, its run, and the commands that it is
   /// about (none: all).
-  package var quiz: Quiz?, parts: [Part] = [], run: Run?, replay: Replay?, commands: [String] = []
+  package var quiz: Quiz?
+  package var parts: [Part] = []
+  package var run: Run?
+  package var replay: Replay?
+  package var commands: [String] = []
   package var isDone = false
   /// Whether it was read before it was done: only what has come of it is new.
   package var isRead = false
   /// Predictions that this page's run will score, and those that it has scored.
-  package var expected: [Quiz] = [], scored: [Quiz] = []
+  package var expected: [Quiz] = []
+  package var scored: [Quiz] = []
   package var hints: [String] = []
   package var hasMoreHints = false
   /// Whether the lesson itself offers a hint now.
@@ -93,7 +112,10 @@ package struct LessonView: Equatable, Sendable {
   package var next: String?
 
   package init(lesson: String, title: String, step: Int, of stepCount: Int) {
-    (self.lesson, self.title, self.step, self.stepCount) = (lesson, title, step, stepCount)
+    self.lesson = lesson
+    self.title = title
+    self.step = step
+    self.stepCount = stepCount
   }
 }
 
@@ -178,10 +200,12 @@ extension LessonView {
       question.options.map { Quiz.Option($0.text, reason: $0.reason, isRight: $0.isRight) },
       isPrediction: isPrediction)
     if let answer = run.answer(to: id) {
-      (quiz.picked, quiz.sure) = (question.place(of: answer), answer.sure)
+      quiz.picked = question.place(of: answer)
+      quiz.sure = answer.sure
       quiz.state = run.hasVerdict(on: id) ? .scored : .committed
     } else {
-      (quiz.picked, quiz.sure) = (run.picked, run.sure)
+      quiz.picked = run.picked
+      quiz.sure = run.sure
     }
     return quiz
   }

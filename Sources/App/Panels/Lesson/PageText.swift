@@ -20,8 +20,12 @@ struct PageText {
     _ view: LessonView, theme: Theme, width: Int, density: Density, newsFirst: Bool = false,
     newsOnly: Bool = false
   ) {
-    (self.view, self.theme, self.width, self.density) = (view, theme, max(1, width), density)
-    (self.newsFirst, self.newsOnly) = (newsFirst, newsOnly && view.isRead && !view.isFinished)
+    self.view = view
+    self.theme = theme
+    self.width = max(1, width)
+    self.density = density
+    self.newsFirst = newsFirst
+    self.newsOnly = newsOnly && view.isRead && !view.isFinished
   }
 
   /// Everything, in the order in which it is read.

@@ -34,9 +34,14 @@ struct LogsPanel: Panel {
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ play: Play, _ frame: PanelFrame) {
-    let logs = NodeLogs(play.world, seenBy: play.fog), scene = frame.scene, theme = frame.theme
-    let room = rect.inset(by: 1), rows = max(0, room.height - 1), count = logs.count
-    let end = max(min(rows, count), count - offset), shown = max(0, end - rows)..<end
+    let logs = NodeLogs(play.world, seenBy: play.fog)
+    let scene = frame.scene
+    let theme = frame.theme
+    let room = rect.inset(by: 1)
+    let rows = max(0, room.height - 1)
+    let count = logs.count
+    let end = max(min(rows, count), count - offset)
+    let shown = max(0, end - rows)..<end
     var border = theme.frame(
       "Logs", right: shown.count < count ? "\(shown.lowerBound + 1) to \(end) of \(count)" : "",
       note: "┃ committed · ≠ differs", isFocused: play.focus == Self.id)
@@ -45,13 +50,16 @@ struct LogsPanel: Panel {
     canvas.clipped(to: room) { canvas in
       if count == 0 { canvas.write("No entries.", at: Point(room.x + 1, room.y + 1)) }
       for (row, place) in shown.enumerated() {
-        let differ = logs.differ(at: place + 1), style = theme.style(differ ? .waiting : .muted)
+        let differ = logs.differ(at: place + 1)
+        let style = theme.style(differ ? .waiting : .muted)
         canvas.write("\(differ ? "≠" : " ")\(place + 1)", at: Point(room.x, room.y + 1 + row), style: style)
       }
-      let nodes = scene.nodes.filter { !$0.isClient }, start = room.x + "\(count)".columns + 2
+      let nodes = scene.nodes.filter { !$0.isClient }
+      let start = room.x + "\(count)".columns + 2
       let width = min(24, max(5, (room.maxX - start) / max(1, nodes.count)))
       // Where not all of them have room, the selected one has.
-      let most = max(1, (room.maxX - start) / width), selected = play.selection?.node
+      let most = max(1, (room.maxX - start) / width)
+      let selected = play.selection?.node
       let first = max(0, (nodes.firstIndex { $0.id == selected } ?? 0) - most + 1)
       var side: Int?
       for (place, node) in nodes.dropFirst(first).prefix(most).enumerated() {
@@ -79,10 +87,15 @@ struct LogsPanel: Panel {
 
 /// How a node is, and below that its entries.
 private struct LogColumn {
-  let node: NodeView, logs: NodeLogs, shown: Range<Int>, isSelected: Bool, frame: PanelFrame
+  let node: NodeView
+  let logs: NodeLogs
+  let shown: Range<Int>
+  let isSelected: Bool
+  let frame: PanelFrame
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
-    let theme = frame.theme, identity = theme.palette.identity(frame.scene.identity(node.id))
+    let theme = frame.theme
+    let identity = theme.palette.identity(frame.scene.identity(node.id))
     let style = node.condition == .up ? identity : theme.style(node.condition == .down ? .bad : .waiting)
     let name = Span(node.name, isSelected ? theme.style(.selection) : style.adding(.bold))
     let states = [" \(node.badge) \(frame.scene.epochLabel(node) ?? "")", " \(node.badge)"]

@@ -10,11 +10,14 @@ import TUI
 /// the log.
 struct NodeLogs {
   struct Entry {
-    let term: Int?, words: String, isCommitted: Bool
+    let term: Int?
+    let words: String
+    let isCommitted: Bool
 
     /// `2:cart=book`, without the key where that has no room, and in a very narrow column the term alone.
     func text(width: Int) -> String {
-      let head = term.map { "\($0):" } ?? "", value = words.drop { $0 != "=" }.dropFirst()
+      let head = term.map { "\($0):" } ?? ""
+      let value = words.drop { $0 != "=" }.dropFirst()
       if (head + words).columns <= width { return head + words }
       if term != nil, width < 6 { return String(head.dropLast()) }
       return (head + (value.isEmpty ? words[...] : value)).fitted(to: width)
@@ -47,7 +50,8 @@ struct NodeLogs {
   ///   - fog: the node that sees no log but its own; nil for all logs.
   ///   - table: a table of entries; nil for the first one about nodes.
   init(_ world: any World, seenBy fog: NodeID?, table: TableSchema? = nil) {
-    let schema = world.schema, tables = Self.tables(of: schema)
+    let schema = world.schema
+    let tables = Self.tables(of: schema)
     let table = table ?? tables.first { $0.fields[0].name == "node" }
     if table?.fields[0].type ?? .node == .node { names = world.nodes.filter { !$0.isClient }.map(\.name) }
     if let table { read(table, world, fog) } else { readStrips(of: world) }
@@ -58,7 +62,8 @@ struct NodeLogs {
     }
   }
   private mutating func read(_ table: TableSchema, _ world: any World, _ fog: NodeID?) {
-    let epoch = world.schema.description.epoch ?? "term", owner = table.fields[0]
+    let epoch = world.schema.description.epoch ?? "term"
+    let owner = table.fields[0]
     let words = table.fields.first { ![owner.name, "index", epoch, "committed"].contains($0.name) }?.name
     /// What each row says of its log: `partition 2` where its name is a number.
     func rows(_ table: TableSchema) -> [(name: String, value: (String?) -> Value?)] {
@@ -71,9 +76,11 @@ struct NodeLogs {
       }
     }
     for row in rows(table) {
-      let name = row.name, value = row.value
+      let name = row.name
+      let value = row.value
       guard case .int(let index)? = value("index") else { continue }
-      let said = value(words).map(RunGrid.cell) ?? "", isCommitted = value("committed") == .bool(true)
+      let said = value(words).map(RunGrid.cell) ?? ""
+      let isCommitted = value("committed") == .bool(true)
       let term: Int? = if case .int(let number)? = value(epoch) { number } else { nil }
       if entries[name] == nil, !names.contains(name) { names.append(name) }
       entries[name, default: [:]][index] = Entry(term: term, words: said, isCommitted: isCommitted)

@@ -53,7 +53,8 @@ struct RunsPane: Pane {
   }
   /// The row that is drawn at a place.
   func row(at point: Point, in rect: Rect) -> Int? {
-    let line = point.y - rect.y - 2, height = rect.height - 3
+    let line = point.y - rect.y - 2
+    let height = rect.height - 3
     guard (0..<max(0, height)).contains(line) else { return nil }
     let row = firstRow(of: height) + line
     return rows.indices.contains(row) ? row : nil
@@ -110,7 +111,9 @@ struct RunsPane: Pane {
 /// there is not.
 struct RunGrid {
   private struct Column {
-    var heading: String, cells: [String], width: Int
+    var heading: String
+    var cells: [String]
+    var width: Int
     /// Numbers stand one under the other.
     var isNumber: Bool
   }
@@ -171,7 +174,8 @@ struct RunGrid {
   }
   private static func hundredths(_ number: Double) -> String {
     guard number.magnitude < 1e12 else { return Value.number(number).description }
-    let all = Int((number * 100).rounded()), part = all.magnitude % 100
+    let all = Int((number * 100).rounded())
+    let part = all.magnitude % 100
     let whole = (all < 0 ? "-" : "") + "\(all.magnitude / 100)"
     if part == 0 { return whole }
     return part % 10 == 0 ? "\(whole).\(part / 10)" : "\(whole).\(part < 10 ? "0" : "")\(part)"

@@ -23,7 +23,11 @@ struct RunsPanel: Panel {
   private var table = RunTable()
   /// The rows of the table at one moment of the run: to work them out goes through the whole run.
   private struct Known: Sendable {
-    let generation: Int, events: Int, now: Instant, bookmarks: [String], rows: [RunTable.Row]
+    let generation: Int
+    let events: Int
+    let now: Instant
+    let bookmarks: [String]
+    let rows: [RunTable.Row]
     func fits(_ session: Session) -> Bool {
       generation == session.generation && events == session.world.eventCount && now == session.now
         && bookmarks == session.bookmarks.map(\.name)
@@ -61,7 +65,8 @@ struct RunsPanel: Panel {
     pane(play, frame.theme, isFocused: play.focus == Self.id).draw(on: &canvas, in: rect)
   }
   func pane(_ play: Play, _ theme: Theme, isFocused: Bool = false) -> RunsPane {
-    let rows = knownRows(of: play.session), selected = selectedRow(rows)
+    let rows = knownRows(of: play.session)
+    let selected = selectedRow(rows)
     var pane = RunsPane(
       columns: table.columns.map(\.name), rows: play.isRunUndecided ? rows.map(undecided) : rows,
       selected: selected, theme: theme, isFocused: isFocused, isFogged: play.fog != nil)

@@ -32,7 +32,8 @@ extension SpaceTimePanel {
     }
     guard let drawn = DrawnSnapshot(new, in: world) else { return play.say(Self.problem(new, in: world)) }
     play.isPlaying = false
-    (snapshot, isJudged) = (drawn, true)
+    snapshot = drawn
+    isJudged = true
     play.note(.snapshot(new))
     play.status = Self.sentence(drawn.content, in: play)
   }
@@ -48,7 +49,8 @@ extension SpaceTimePanel {
   }
 
   private static func problem(_ snapshot: GlobalSnapshot, in world: any World) -> String {
-    let nodes = world.roster.nodes, names = snapshot.events.map(\.node)
+    let nodes = world.roster.nodes
+    let names = snapshot.events.map(\.node)
     if let other = names.first(where: { !nodes.contains($0) }) {
       return unknownName("No node is called", other, among: nodes)
     }
@@ -67,7 +69,8 @@ extension SpaceTimePanel {
       content.span == .zero
       ? "This state really occurred." : "This state never occurred, but it could have."
     if let message = content.effectWithoutCause {
-      let (from, to) = (play.roster.name(message.from), play.roster.name(message.to))
+      let from = play.roster.name(message.from)
+      let to = play.roster.name(message.to)
       verdict =
         "Inconsistent: \(to) has received \(play.text.print(message)), but \(from) hasn't sent it yet."
     }

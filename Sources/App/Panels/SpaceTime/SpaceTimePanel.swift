@@ -49,14 +49,19 @@ struct SpaceTimePanel: Panel {
 
   /// A state of the run that is shown.
   private struct RunPosition: Equatable, Sendable {
-    var now: Instant, traceCount: Int
-    init(_ world: any World) { (now, traceCount) = (world.now, world.traceCount) }
+    var now: Instant
+    var traceCount: Int
+    init(_ world: any World) {
+      now = world.now
+      traceCount = world.traceCount
+    }
   }
 
   mutating func follow(_ play: Play) {
     if play.picture != Self.id { isTurned = false }
     guard play.isSpaceTimeSeen else { return }
-    let world = play.world, generation = play.session.generation
+    let world = play.world
+    let generation = play.session.generation
     if stamps == .vector { log.follow(world, generation: generation) }
     asked.follow(world, names: play.lesson?.layout.events ?? [], generation: generation)
     if let selected = chosen(in: play) { cones.follow(selected, in: world, generation: generation) }
@@ -73,7 +78,9 @@ struct SpaceTimePanel: Panel {
 
   /// The diagram as it is now. What was selected in a future that is no more is left out.
   func pane(_ play: Play, _ theme: Theme, isFocused: Bool = false) -> SpaceTimePane {
-    let world = play.world, selected = chosen(in: play), fog = play.fog
+    let world = play.world
+    let selected = chosen(in: play)
+    let fog = play.fog
     var pane = SpaceTimePane(
       world, theme: theme, selected: selected?.index, picks: picks.compactMap(world.present).map(\.index),
       asks: asksForOrder, node: play.selection?.node, fog: fog, isTurned: isTurned, isFocused: isFocused)
@@ -157,7 +164,8 @@ struct SpaceTimePanel: Panel {
 
   mutating func move(_ move: Action.Move, in play: inout Play) {
     guard let current = chosen(in: play) else { return selectLatest(in: &play) }
-    let isAlong = scale(in: play).isVertical == move.isUpright, step = move.step
+    let isAlong = scale(in: play).isVertical == move.isUpright
+    let step = move.step
     let found = isAlong ? neighbour(of: current, step, in: play) : nearest(to: current, step, in: play)
     guard let found else {
       let name = current.node.map(play.roster.name) ?? ""
@@ -190,7 +198,8 @@ struct SpaceTimePanel: Panel {
   private func next(
     from index: Int, _ step: Int, in play: Play, where fits: (TraceEvent) -> Bool
   ) -> TraceEvent? {
-    let world = play.world, fog = play.fog
+    let world = play.world
+    let fog = play.fog
     let end = step > 0 ? min(world.traceCount, index + Self.reach) : max(-1, index - Self.reach)
     return stride(from: index + step, to: end, by: step).lazy.map(world.traceEvent)
       .first { $0.isCounted && (fog == nil || $0.node == fog) && fits($0) }
@@ -219,7 +228,8 @@ struct SpaceTimePanel: Panel {
 
   mutating func select(_ event: TraceEvent, in play: inout Play) {
     play.isPlaying = false
-    (selected, moment) = (event, RunPosition(play.world))
+    selected = event
+    moment = RunPosition(play.world)
     if let node = event.node { play.selection = .node(node) }
     let stamp = play.fog == nil ? pane(play, Theme()).stampWords(event).map { ", \($0)" } ?? "" : ""
     // Counting a long trace at every key would make the keys slow.
@@ -259,7 +269,10 @@ extension SpaceTimePanel {
     return []
   }
   /// The marks of a page are another's than those that were picked before.
-  mutating func turnPage() { (picks, snapshot) = ([], nil) }
+  mutating func turnPage() {
+    picks = []
+    snapshot = nil
+  }
 
   /// Whether two events wait for an answer.
   var asksForOrder: Bool { picks.count == 2 && !isAnswered }
@@ -277,14 +290,16 @@ extension SpaceTimePanel {
   /// Says whether A is before, after or concurrent with B, and why.
   mutating func label(_ order: CausalOrder, in play: inout Play) {
     isJudged = false
-    let world = play.world, picks = picks.compactMap(world.present)
+    let world = play.world
+    let picks = picks.compactMap(world.present)
     guard picks.count == 2 else {
       return play.say(
         "Pick two events first (t, arrows, Enter), or name them: label n1 3 n2 5 before.")
     }
     let causality = Causality(world, from: picks[0].index, to: picks[1].index)
     let truth = causality.order(picks[0].index, picks[1].index)
-    (isAnswered, isJudged) = (order == truth, true)
+    isAnswered = order == truth
+    isJudged = true
     if let first = world.name(of: picks[0]), let second = world.name(of: picks[1]) {
       play.note(.label(EventLabel(first, second, order)))
     }
@@ -315,7 +330,9 @@ extension SpaceTimePanel {
       return play.say("\(missing.node) has no event \(missing.number) yet.")
     }
     play.isPlaying = false
-    (selected, moment, picks) = (second, RunPosition(play.world), [first, second])
+    selected = second
+    moment = RunPosition(play.world)
+    picks = [first, second]
     self.label(label.order, in: &play)
   }
 
@@ -331,7 +348,8 @@ extension SpaceTimePanel {
     for order: CausalOrder, _ picks: [TraceEvent], _ causality: Causality, in play: Play
   ) -> String {
     guard order != .concurrent else {
-      let (a, b) = (picks[0].lamport, picks[1].lamport)
+      let a = picks[0].lamport
+      let b = picks[1].lamport
       let isSaid = a != b && stamps == .lamport
       let numbers = isSaid ? ", although \(a) \(a < b ? "<" : ">") \(b) in Lamport time" : ""
       return "A and B are concurrent: no chain of messages leads from one to the other\(numbers)."

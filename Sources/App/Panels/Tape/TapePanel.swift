@@ -20,11 +20,13 @@ struct TapePanel: Panel {
   /// The name of a table of entries; nil for the one that the lesson names, or the first one.
   private var name: String?
   /// How many of the last entries are scrolled past, and how many of the first tapes.
-  private var offset = 0, top = 0
+  private var offset = 0
+  private var top = 0
   var wish: PanelWish? { PanelWish(size: Size(76, 13), leastWidth: 40) }
 
   private func logs(in play: Play) -> NodeLogs {
-    let tables = NodeLogs.tables(of: play.world.schema), name = name ?? play.subject(of: Self.id)
+    let tables = NodeLogs.tables(of: play.world.schema)
+    let name = name ?? play.subject(of: Self.id)
     let table = tables.first { $0.name == name } ?? tables.first
     return NodeLogs(play.world, seenBy: play.fog, table: table)
   }
@@ -38,12 +40,15 @@ struct TapePanel: Panel {
     if !argument.isEmpty, !names.contains(argument) {
       return play.say(unknownName("No table of entries", argument, among: names))
     }
-    (name, offset, top) = (argument.isEmpty ? name : argument, 0, 0)
+    name = argument.isEmpty ? name : argument
+    offset = 0
+    top = 0
     play.status = "One row per log. Scroll with left and right."
   }
   /// Left and right scroll the tapes; up and down go to others where not all have room.
   mutating func move(_ move: Action.Move, in play: inout Play) {
-    let logs = logs(in: play), tapes = Tapes(logs, in: play.layout[Self.id] ?? Rect(play.size))
+    let logs = logs(in: play)
+    let tapes = Tapes(logs, in: play.layout[Self.id] ?? Rect(play.size))
     if move.isUpright {
       top = (top + move.step).clamped(toLast: logs.names.count - tapes.rows)
     } else {

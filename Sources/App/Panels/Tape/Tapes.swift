@@ -6,19 +6,28 @@ import TUI
 struct Tapes {
   let logs: NodeLogs
   /// How many entries and how many tapes have room, the columns of an entry, and the rows of a tape.
-  let columns: Int, rows: Int, width: Int, height: Int
-  private let shown: Range<Int>, top: Int, start: Int
+  let columns: Int
+  let rows: Int
+  let width: Int
+  let height: Int
+  private let shown: Range<Int>
+  private let top: Int
+  private let start: Int
 
   init(_ logs: NodeLogs, in rect: Rect, offset: Int = 0, top: Int = 0) {
-    (self.logs, start) = (logs, 3 + max(4, logs.names.map(\.columns).max() ?? 0))
-    let count = logs.count, room = max(0, rect.width - start - 3), least = max(3, "\(count)".columns)
+    self.logs = logs
+    start = 3 + max(4, logs.names.map(\.columns).max() ?? 0)
+    let count = logs.count
+    let room = max(0, rect.width - start - 3)
+    let least = max(3, "\(count)".columns)
     // A tape that is too long for its words is shown with shorter ones, and scrolls when these are too long.
     let whole = min(24, max(least, logs.width))
     width = (whole + 1) * count <= room ? whole : min(whole, max(least, 9))
     columns = max(1, room / (width + 1))
     let end = max(min(columns, count), count - offset)
     shown = max(0, end - columns)..<end
-    let rest = max(0, rect.height - 3), names = logs.names.count
+    let rest = max(0, rect.height - 3)
+    let names = logs.names.count
     height = names * 3 <= rest + 1 ? 3 : names * 2 <= rest ? 2 : 1
     rows = max(1, height == 1 ? rest : names)
     self.top = top.clamped(toLast: names - rows)
@@ -29,7 +38,9 @@ struct Tapes {
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ frame: PanelFrame, _ play: Play) {
-    let theme = frame.theme, isFocused = play.focus == TapePanel.id, isWhole = shown.count == logs.count
+    let theme = frame.theme
+    let isFocused = play.focus == TapePanel.id
+    let isWhole = shown.count == logs.count
     let marks = Set(logs.marks.values.flatMap { $0.map(\.name) }).sorted().joined(separator: ", ")
     var border = theme.frame(
       "Log", right: isWhole ? "" : "\(shown.lowerBound + 1) to \(shown.upperBound) of \(logs.count)",
@@ -44,8 +55,10 @@ struct Tapes {
         canvas.write("\(place + 1)", at: Point(x, rect.y + 1), style: theme.style(.muted))
       }
       for (row, name) in logs.names.dropFirst(top).prefix(rows).enumerated() {
-        let node = frame.scene.nodes.first { $0.name == name }, isDown = node?.condition == .down
-        let style = theme.style(isDown ? .bad : .text), point = Point(rect.x, rect.y + 2 + row * height)
+        let node = frame.scene.nodes.first { $0.name == name }
+        let isDown = node?.condition == .down
+        let style = theme.style(isDown ? .bad : .text)
+        let point = Point(rect.x, rect.y + 2 + row * height)
         canvas.write(isDown && height == 1 ? name + "×" : name, at: Point(point.x + 2, point.y), style: style)
         let badge = (node?.badge ?? "").fitted(to: start - 3)
         if height > 1 { canvas.write(badge, at: Point(point.x + 2, point.y + 1), style: style) }
@@ -56,11 +69,13 @@ struct Tapes {
     theme.settle(&canvas, in: rect)
   }
   private func draw(_ name: String, on canvas: inout Canvas, at point: Point, _ theme: Theme) {
-    let count = logs.count(of: name), edge = theme.style(.muted)
+    let count = logs.count(of: name)
+    let edge = theme.style(.muted)
     canvas.write(
       shown.lowerBound > 0 && count > 0 ? "◄" : "│", at: Point(point.x + start, point.y), style: edge)
     for place in shown where place < count {
-      let x = point.x + line(behind: place) + 1, entry = logs[name, place + 1]
+      let x = point.x + line(behind: place) + 1
+      let entry = logs[name, place + 1]
       let style = entry?.term.map(theme.palette.identity) ?? .plain
       canvas.write(entry?.text(width: width) ?? "", at: Point(x, point.y), style: style)
       let isCut = place + 1 == shown.upperBound && place + 1 < count
@@ -71,7 +86,8 @@ struct Tapes {
   private func drawMarks(
     of name: String, on canvas: inout Canvas, at point: Point, end: Int, _ theme: Theme
   ) {
-    let style = theme.style(.accent), marks = (logs.marks[name] ?? []).sorted { $0.index < $1.index }
+    let style = theme.style(.accent)
+    let marks = (logs.marks[name] ?? []).sorted { $0.index < $1.index }
     var free = point.x + start
     for (place, mark) in marks.enumerated() {
       // Marks at one place have one sign, which the last of them draws.

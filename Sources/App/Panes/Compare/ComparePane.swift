@@ -41,7 +41,8 @@ package struct ComparePane: Pane {
       let names = min(sides.map(\.name.columns).max() ?? 0, rect.width / 4)
       for (index, place) in rows.tapes(shown: shown) {
         var tape = sides[index].tape
-        (tape.heading, tape.isFocused) = ((sides[index].name, names), index == shown)
+        tape.heading = (sides[index].name, names)
+        tape.isFocused = index == shown
         tape.draw(on: &canvas, in: place)
       }
       theme.settle(&canvas, in: rect)
@@ -50,7 +51,10 @@ package struct ComparePane: Pane {
 
   /// What stands where, from top to bottom.
   struct Rows {
-    let sentence: Rect, diagrams: Rect, list: Rect, tapes: Rect
+    let sentence: Rect
+    let diagrams: Rect
+    let list: Rect
+    let tapes: Rect
     /// Whether there is room for one run at a time only.
     let isSingle: Bool
 
@@ -58,9 +62,11 @@ package struct ComparePane: Pane {
     init(_ rect: Rect, sentence lines: Int, hasSpells: Bool = false) {
       isSingle = rect.width < 80
       let (top, rest) = rect.split(top: min(max(1, lines), rect.height))
-      let each = hasSpells && rect.height >= 34 ? 3 : 2, tapeRows = isSingle ? each : 2 * each
+      let each = hasSpells && rect.height >= 34 ? 3 : 2
+      let tapeRows = isSingle ? each : 2 * each
       let (upper, tapes) = rest.split(bottom: rest.height >= tapeRows + 8 ? tapeRows : 0)
-      (sentence, self.tapes) = (top, tapes)
+      sentence = top
+      self.tapes = tapes
       let listRows = upper.height < 12 ? 0 : min(14, max(5, upper.height * 3 / 10))
       (diagrams, list) = upper.split(bottom: listRows)
     }
@@ -122,7 +128,8 @@ package struct ComparePane: Pane {
   private func drawRows(on canvas: inout Canvas, in room: Rect) {
     // As few columns as there must be, so that values are not cut, and as high as each other.
     let needed = (differences.count + room.height - 1) / max(1, room.height)
-    let columns = max(1, min(needed, room.width / 38)), width = room.width / columns
+    let columns = max(1, min(needed, room.width / 38))
+    let width = room.width / columns
     let places = columns * room.height
     let rows = min(room.height, (differences.count + columns - 1) / columns)
     let isCut = differences.count > places
