@@ -30,7 +30,7 @@ let package = Package(
   targets: [
     .target(name: "Engine", swiftSettings: specialised),
     .target(name: "Checkers", dependencies: ["Engine"], swiftSettings: strict),
-    .target(name: "Audit", dependencies: ["Checkers", "Engine"], swiftSettings: strict),
+    .target(name: "HistoryAnalysis", dependencies: ["Checkers", "Engine"], swiftSettings: strict),
     .target(name: "Systems", dependencies: ["Engine"], swiftSettings: strict),
     .target(name: "Workloads", dependencies: ["Engine"], swiftSettings: strict),
     .target(name: "Sessions", dependencies: ["Checkers", "Engine"], swiftSettings: strict),
@@ -66,7 +66,7 @@ let package = Package(
       name: "Benchmarks",
       dependencies: [
         "Workloads", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
-        "Audit", "Checkers", "Engine",
+        "HistoryAnalysis", "Checkers", "Engine",
         "CTerminal", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       swiftSettings: unoptimised),
@@ -74,7 +74,7 @@ let package = Package(
       name: "netsplit",
       dependencies: [
         "Benchmarks", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
-        "Audit", "Checkers", "Engine",
+        "HistoryAnalysis", "Checkers", "Engine",
         "CMemory", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       swiftSettings: unoptimised),
@@ -90,7 +90,7 @@ let package = Package(
       name: "EngineTests", dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(
-      name: "CheckersTests", dependencies: ["Sampling", "Audit", "Checkers", "Engine"],
+      name: "CheckersTests", dependencies: ["Sampling", "HistoryAnalysis", "Checkers", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(
       name: "SystemsTests",
@@ -98,7 +98,7 @@ let package = Package(
       swiftSettings: unoptimised),
     .testTarget(
       name: "SessionsTests",
-      dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Audit", "Checkers", "Engine"],
+      dependencies: ["Sampling", "Wording", "Sessions", "Systems", "HistoryAnalysis", "Checkers", "Engine"],
       swiftSettings: unoptimised),
     .testTarget(
       name: "LessonsTests",

@@ -1,6 +1,6 @@
 /// Gives distinct elements the numbers 0, 1, 2, ... in the order in which they first appear.
 ///
-/// It is inlinable, so that `Audit` gets it compiled for its own elements. Both modules mark long functions
+/// It is inlinable, so that `HistoryAnalysis` gets it compiled for its own elements. Both modules mark long functions
 /// `@inline(never)` where the optimiser would otherwise copy them into many callers, because such copies take
 /// long to compile.
 @frozen public struct Interner<Element: Hashable> {

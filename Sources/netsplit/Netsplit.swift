@@ -13,12 +13,14 @@ struct Netsplit: ParsableCommand {
       + "`netsplit help TOPIC` explains more; topics: \(HelpTopic.names.joined(separator: ", ")).",
     version: Self.version,
     subcommands: [
-      CourseVerb.self, LearnVerb.self, PlayVerb.self, SystemsVerb.self, LessonsVerb.self, InspectVerb.self,
-      RunVerb.self, ChaosVerb.self, ReplayVerb.self, CheckVerb.self, ProveVerb.self, KeysVerb.self,
-      HistoryVerb.self, NewVerb.self, AuthorVerb.self,
-      RecapVerb.self, ReviewVerb.self, ProgressVerb.self, StatsVerb.self,
+      CourseCommand.self, LearnCommand.self, PlayCommand.self, SystemsCommand.self, LessonsCommand.self,
+      InspectCommand.self,
+      RunCommand.self, ChaosCommand.self, ReplayCommand.self, CheckCommand.self, ProveCommand.self,
+      KeysCommand.self,
+      HistoryCommand.self, NewCommand.self, AuthorCommand.self,
+      RecapCommand.self, ReviewCommand.self, ProgressCommand.self, StatsCommand.self,
       BenchVerb.self,
-    ], defaultSubcommand: CourseVerb.self)
+    ], defaultSubcommand: CourseCommand.self)
   static let version = "0.1.0"
 
   /// Parses the arguments and runs their verb. Errors quote what the user typed, but without control

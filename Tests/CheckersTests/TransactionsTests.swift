@@ -1,4 +1,4 @@
-import Audit
+import HistoryAnalysis
 import Checkers
 import Engine
 import Testing

@@ -33,7 +33,7 @@ import Testing
 
   @Test(.long, arguments: verbs) func `a full disk ends every verb with one sentence`(_ verb: String) throws {
     for end in [">/dev/full", ">&-"] {
-      let result = try Self.shell("netsplit \(verb) \(end)", in: try ProgressVerbTests.program())
+      let result = try Self.shell("netsplit \(verb) \(end)", in: try ProgressCommandTests.program())
       #expect(result.code == 66, "\(verb) \(end): \(result.errors)")
       #expect(result.errorLines.count == 1, "\(result.errors)")
       #expect(result.errors.hasPrefix("netsplit: can't write to standard output: "), "\(result.errors)")
@@ -43,7 +43,7 @@ import Testing
   /// A parent may have ignored the signal for closed pipes, as some that start services do.
   @Test(.long, arguments: ["", "trap '' PIPE; "])
   func `a reader that has seen enough ends a verb quietly`(_ before: String) throws {
-    let program = try ProgressVerbTests.program()
+    let program = try ProgressCommandTests.program()
     for verb in [
       "keys", "chaos ping-stream --seeds 0...99", "learn what-is-a-distributed-system --plain", "help keys",
     ] {
@@ -55,7 +55,7 @@ import Testing
   }
 
   @Test func `an export goes into what the file is`() throws {
-    let program = try ProgressVerbTests.program()
+    let program = try ProgressCommandTests.program()
     _ = try program.write("target", "old and longer than what comes: " + String(repeating: "x", count: 9999))
     let result = try Self.shell(
       """
@@ -66,7 +66,7 @@ import Testing
       netsplit progress export /dev/stdout | cat
       netsplit progress export /dev/full || echo status $?
       """, in: program)
-    let kept = ProgressVerbTests.kept
+    let kept = ProgressCommandTests.kept
     #expect(result.output == "\(kept)600\n\(kept)a pipe\na device\n\(kept)status 66\n")
     #expect(result.errors == "netsplit: cannot write /dev/full: No space left on device\n")
   }
@@ -129,7 +129,7 @@ import Testing
 
   @Test func `a planted link is not followed, and progress is private whatever the umask`() throws {
     let program = try Program()
-    _ = try program.write("file", ProgressVerbTests.kept)
+    _ = try program.write("file", ProgressCommandTests.kept)
     let result = try Self.shell(
       """
       mkdir -p state/netsplit/; echo mine >victim; ln -s "$PWD/victim" state/netsplit/progress.new; umask 0
@@ -145,7 +145,7 @@ import Testing
   }
 
   @Test func `an unknown language of the system changes no date`() throws {
-    let program = try ProgressVerbTests.program()
+    let program = try ProgressCommandTests.program()
     let usual = try Self.shell("netsplit progress", in: program)
     let odd = try Self.shell("LANG=abcdefghijkl netsplit progress", in: program)
     #expect(odd.code == 0 && odd.output == usual.output, "\(odd.errors)")
@@ -154,7 +154,7 @@ import Testing
   @Test func `without a home nothing is put where all users meet`() throws {
     let before = try Set(FileManager.default.contentsOfDirectory(atPath: "/tmp"))
     let program = try Program()
-    let file = try program.write("file", ProgressVerbTests.kept)
+    let file = try program.write("file", ProgressCommandTests.kept)
     for verb in ["progress", "progress import \(file)", "stats"] {
       let result = try Self.shell("netsplit \(verb)", in: program, [:])
       #expect(result.code == 66 && result.errorLines.count == 1, "\(result.errors)")

@@ -69,7 +69,7 @@ import Testing
 
   /// Where wall clocks, hashing order and the standard library's chance would break the determinism of runs.
   private static let deterministic = [
-    "Engine", "Checkers", "Audit", "Systems", "Sessions", "Conditions", "Lessons", "Drawing", "TUI",
+    "Engine", "Checkers", "HistoryAnalysis", "Systems", "Sessions", "Conditions", "Lessons", "Drawing", "TUI",
   ]
   /// Words that no code there may have. A word is a run of letters and digits.
   private static let bannedWords: Set<Substring> = [

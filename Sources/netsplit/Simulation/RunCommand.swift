@@ -1,11 +1,11 @@
 import ArgumentParser
-import Audit
+import HistoryAnalysis
 import Checkers
 import Console
 import Engine
 import Sessions
 
-struct RunVerb: ParsableCommand {
+struct RunCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "run", abstract: "Run a system headless and print the results.",
     discussion: "The last line is digest=<16 hex digits>, the same for identical runs on any machine.")

@@ -4,7 +4,7 @@ import Console
 import Engine
 import Sessions
 
-struct PlayVerb: ParsableCommand {
+struct PlayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "play", abstract: "Open a system for free play.",
     discussion:

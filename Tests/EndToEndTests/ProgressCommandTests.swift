@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Progress, review and statistics from the command line.
-@Suite(.timeLimit(.minutes(10))) struct ProgressVerbTests {
+@Suite(.timeLimit(.minutes(10))) struct ProgressCommandTests {
   static let kept = """
     netsplit progress 2
     done what-is-a-distributed-system
@@ -246,7 +246,7 @@ import Testing
     let home = try Home()
     try FileManager.default.createDirectory(
       atPath: "\(home.folder)/state/netsplit", withIntermediateDirectories: true)
-    let file = try home.write("state/netsplit/progress", ProgressVerbTests.kept)
+    let file = try home.write("state/netsplit/progress", ProgressCommandTests.kept)
     let pty = try home.visit()
     try pty.wait(forText: "Review (3 due)")
     let lesson = try LessonWording(LessonWording.first)
@@ -265,7 +265,8 @@ import Testing
     let home = try Home()
     try FileManager.default.createDirectory(
       atPath: "\(home.folder)/state/netsplit", withIntermediateDirectories: true)
-    let current = ProgressVerbTests.kept.replacing("at split-brain rule", with: "at unreliable-networks see")
+    let current = ProgressCommandTests.kept.replacing(
+      "at split-brain rule", with: "at unreliable-networks see")
     let former = current.replacing("what-is-a-distributed-system", with: "hello-nodes")
       .replacing("unreliable-networks", with: "misbehaving-network")
     let file = try home.write("state/netsplit/progress", former)

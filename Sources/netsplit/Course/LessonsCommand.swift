@@ -8,7 +8,7 @@ import Lessons
 import Sessions
 import Systems
 
-struct LessonsVerb: ParsableCommand {
+struct LessonsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lessons", abstract: "List the lessons in course order.",
     discussion:

@@ -3,7 +3,7 @@ import Sampling
 import TestSupport
 import Testing
 
-@Suite struct VerbsTests {
+@Suite struct SubcommandTests {
   @Test func systemsAreListedOneALine() throws {
     let result = try Program().run("systems")
     #expect(result.code == 0 && result.errors == "")

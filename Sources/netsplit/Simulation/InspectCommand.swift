@@ -3,7 +3,7 @@ import Console
 import Engine
 import Systems
 
-struct InspectVerb: ParsableCommand {
+struct InspectCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "inspect",
     abstract: "Describe a system: its settings, requests, messages, guarantees and tables.")

@@ -83,7 +83,7 @@ extension ScreenOptions {
 }
 
 /// Opens the course. It is the default when no verb is given.
-struct CourseVerb: ParsableCommand {
+struct CourseCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "course", abstract: "Open the course: lessons, systems, recordings (the default).")
   @OptionGroup var screen: ScreenOptions
@@ -91,7 +91,7 @@ struct CourseVerb: ParsableCommand {
   func run() throws { try screen.run { _ in } }
 }
 
-struct LearnVerb: ParsableCommand {
+struct LearnCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "learn", abstract: "Open a lesson.",
     discussion:
@@ -137,7 +137,7 @@ struct LearnVerb: ParsableCommand {
   }
 }
 
-extension LearnVerb {
+extension LearnCommand {
   private var unreadable: [String] {
     LessonShelf(.current(folder: screen.lessons), systems: .netsplit).entries.compactMap(\.problem)
   }

@@ -3,7 +3,7 @@ import Sampling
 import TestSupport
 import Testing
 
-@Suite struct ChaosVerbTests {
+@Suite struct ChaosCommandTests {
   private let bug = ["chaos", "replicated-kv", "--set", "ack=at_once", "--until", "40s"]
 
   @Test func theReproduceLineShowsTheSameViolationWithStatusOne() throws {

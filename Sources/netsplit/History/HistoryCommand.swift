@@ -1,12 +1,12 @@
 import ArgumentParser
-import Audit
+import HistoryAnalysis
 import Checkers
 import Console
 import Dispatch
 import Engine
 import Sessions
 
-struct HistoryVerb: ParsableCommand {
+struct HistoryCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "history", abstract: "Work with histories of client requests and responses.",
     subcommands: [Check.self])

@@ -7,7 +7,7 @@ import Lessons
 import Sessions
 import Systems
 
-struct RecapVerb: ParsableCommand {
+struct RecapCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recap",
     abstract: "Print a lesson's recap: the interview answer, the algorithm and real-world use.")

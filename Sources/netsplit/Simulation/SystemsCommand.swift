@@ -3,7 +3,7 @@ import Console
 import Engine
 import Systems
 
-struct SystemsVerb: ParsableCommand {
+struct SystemsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "systems", abstract: "List the systems you can play with.")
   @Flag(help: "Print JSON.") var json = false

@@ -4,7 +4,7 @@ import Engine
 import Lessons
 import Sessions
 
-struct NewVerb: ParsableCommand {
+struct NewCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "new", abstract: "Create a lesson or a system from a template.",
     subcommands: [NewLesson.self, NewSystem.self])

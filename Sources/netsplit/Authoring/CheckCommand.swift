@@ -4,7 +4,7 @@ import Lessons
 import Sessions
 import Systems
 
-struct CheckVerb: ParsableCommand {
+struct CheckCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check", abstract: "Check lesson files for errors without running them.",
     discussion:

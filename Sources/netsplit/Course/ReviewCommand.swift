@@ -3,7 +3,7 @@ import ArgumentParser
 import Console
 import FoundationEssentials
 
-struct ReviewVerb: ParsableCommand {
+struct ReviewCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "review", abstract: "Answer the review questions that are due.",
     discussion:

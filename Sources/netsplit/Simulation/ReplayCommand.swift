@@ -4,7 +4,7 @@ import Engine
 import Sessions
 import Systems
 
-struct ReplayVerb: ParsableCommand {
+struct ReplayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "replay", abstract: "Play back a recording, with the usual time controls.")
   @Argument(help: "A recording (*.netsplit).") var file: String

@@ -5,7 +5,7 @@ import Lessons
 import Sessions
 import Systems
 
-struct ProveVerb: ParsableCommand {
+struct ProveCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "prove",
     abstract: "Verify lessons by running their goals, solutions, answer keys and watches.",

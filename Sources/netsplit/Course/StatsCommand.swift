@@ -3,7 +3,7 @@ import ArgumentParser
 import Console
 import Lessons
 
-struct StatsVerb: ParsableCommand {
+struct StatsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "stats", abstract: "Summarize your answers, confidence and hints.",
     discussion:

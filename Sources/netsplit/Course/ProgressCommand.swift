@@ -8,7 +8,7 @@ import Sessions
 import Systems
 
 /// Shows, exports, imports or resets the progress of the learner.
-struct ProgressVerb: ParsableCommand {
+struct ProgressCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "progress", abstract: "Show, export, import or reset your progress.",
     discussion: "Progress is stored in $XDG_STATE_HOME/netsplit/progress (~/.local/state by default).",

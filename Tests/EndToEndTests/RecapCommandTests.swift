@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `netsplit recap`, which prints the last step of a lesson.
-@Suite struct RecapVerbTests {
+@Suite struct RecapCommandTests {
   @Test func `a recap is printed as plain text, with all of its sections`() throws {
     let lesson = try LessonWording(LessonWording.splitBrain)
     let run = try Home().run(["recap", "split-brain"])

@@ -5,7 +5,7 @@ import Engine
 import FoundationEssentials
 import Sessions
 
-struct ChaosVerb: ParsableCommand {
+struct ChaosCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "chaos", abstract: "Run a system under random faults, one fault plan per seed.",
     discussion: """

@@ -2,7 +2,7 @@ import App
 import ArgumentParser
 import Lessons
 
-struct AuthorVerb: ParsableCommand {
+struct AuthorCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "author", abstract: "Preview a lesson as you write it.",
     discussion:

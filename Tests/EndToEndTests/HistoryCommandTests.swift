@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite struct HistoryVerbTests {
+@Suite struct HistoryCommandTests {
   private static let ok = """
     {:process 0, :type :invoke, :f :write, :value 5}
     {:process 0, :type :ok, :f :write, :value 5}

@@ -1,5 +1,5 @@
 import ArgumentParser
-import Audit
+import HistoryAnalysis
 import Console
 
 /// The options of `history check --model bank`. A history doesn't record how its test was configured.

@@ -2,7 +2,7 @@ import App
 import ArgumentParser
 import Console
 
-struct KeysVerb: ParsableCommand {
+struct KeysCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "keys", abstract: "List the keys, what they do, and the command behind each.",
     discussion: "Generated from the same table as the key bindings, the footer and the help.")
