@@ -126,7 +126,7 @@ package struct OnlineChecker: Equatable, Sendable {
       addEnd(operation)
     }
     open = stillOpen
-    let ordered = ends.ordered { a, b in
+    let ordered = ends.sorted { a, b in
       (a.place, a.isReturn ? 1 : 0, a.number) < (b.place, b.isReturn ? 1 : 0, b.number)
     }
     for end in ordered {

@@ -202,7 +202,7 @@ extension Aggregate {
   /// Returns the percentile by the nearest-rank method.
   private static func percentile(_ percent: Int, of values: [Value]) -> Value {
     guard !values.isEmpty else { return .none }
-    let sorted = values.ordered { $0.isBelow($1) }
+    let sorted = values.sorted { $0.isBelow($1) }
     return sorted[(values.count * percent + 99) / 100 - 1]
   }
 }

@@ -143,5 +143,5 @@ package struct ChaosSum: Sendable {
     )
   }
 
-  package var sortedViolations: [Violated] { violated.ordered { $0.seed < $1.seed } }
+  package var sortedViolations: [Violated] { violated.sorted { $0.seed < $1.seed } }
 }

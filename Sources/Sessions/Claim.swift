@@ -95,7 +95,7 @@ package struct JudgedClaim: Equatable, Sendable {
     switch claim {
     // The two events ordered by names and numbers, so that equal pairs have equal texts.
     case .label(let label):
-      [label.first, label.second].ordered { ($0.node, $0.number) < ($1.node, $1.number) }.map(\.text)
+      [label.first, label.second].sorted { ($0.node, $0.number) < ($1.node, $1.number) }.map(\.text)
         .joined(separator: " ")
     case .order(let order): order.text
     case .snapshot(let snapshot): snapshot.text

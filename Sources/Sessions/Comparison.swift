@@ -59,7 +59,7 @@ package struct Comparison: Sendable {
   /// The marks of both runs and their first difference, ordered by time.
   package var marks: [Instant] {
     let times = (left.marks.marks + right.marks.marks).map(\.instant) + (first.map { [$0.instant] } ?? [])
-    return Set(times).filter { $0 <= end }.ordered()
+    return Set(times).filter { $0 <= end }.sorted()
   }
 
   // MARK: What one run has and the other has not

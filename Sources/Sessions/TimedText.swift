@@ -70,5 +70,5 @@ struct TimedText {
 
 /// Returns the commands ordered by position. Commands at the same position keep their order.
 package func sortedByPosition<Content>(_ commands: [Timed<Content>]) -> [Timed<Content>] {
-  commands.ordered { $0.position < $1.position }
+  commands.sorted { $0.position < $1.position }
 }

@@ -51,7 +51,7 @@ struct WorkloadGenerator {
     let settled = phases.settled.microseconds / 1_000
     var times: [Int64] = []
     for _ in 0..<(20 << random.below(4)) { times.append(100 + random.below(max(1, settled - 100))) }
-    var steps = times.ordered().map { time in
+    var steps = times.sorted().map { time in
       let form = Int(random.below(Int64(forms.count)))
       return step(form, by: anybody(), at: Instant(microseconds: time * 1_000))
     }

@@ -21,7 +21,7 @@ struct Membership {
       if call.function == "remove", removals[call.input] == nil { removals[call.input] = call.invoked }
     }
     let acknowledged = calls.filter { history.calls[$0].outcome == .ok }
-      .ordered { history.calls[$0].returned ?? .max < history.calls[$1].returned ?? .max }
+      .sorted { history.calls[$0].returned ?? .max < history.calls[$1].returned ?? .max }
     additions = acknowledged.filter { adding.contains(history.calls[$0].function) }
     reads = acknowledged.filter { history.calls[$0].function == "read" }
   }

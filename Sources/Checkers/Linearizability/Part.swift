@@ -124,7 +124,7 @@ struct Whole {
         calls.append((index, item))
       }
     }
-    calls = calls.ordered { $0.index < $1.index }
+    calls.sort { $0.index < $1.index }
     var steps = Steps(ProductAutomaton(parts.map { Steps($0.model) }, actions: actions))
     var search = Search(calls.map(\.item))
     switch search.run(on: &steps, within: options.bounds) {

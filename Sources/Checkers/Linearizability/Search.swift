@@ -68,7 +68,7 @@ struct Search {
       ends.append(End(place: item.invoked, isReturn: false, call: Int32(index)))
       ends.append(End(place: item.returned ?? .max, isReturn: true, call: Int32(index)))
     }
-    return ends.ordered(by: <)
+    return ends.sorted(by: <)
   }
 
   /// Searches until there is a result, or until a bound is reached.

@@ -131,7 +131,7 @@ struct ValueClusters: Sendable {
   ///
   /// - Complexity: O(n log n) for n clusters.
   private static func contradiction(_ clusters: [Cluster]) -> (Cluster, Cluster)? {
-    let sorted = clusters.ordered { $0.firstEnd < $1.firstEnd }
+    let sorted = clusters.sorted { $0.firstEnd < $1.firstEnd }
     // For each beginning of the sorted list: the two clusters in it whose last access began last.
     var latest: [(Int, Int?)] = []
     for (index, cluster) in sorted.enumerated() {

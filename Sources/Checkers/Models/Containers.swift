@@ -53,7 +53,7 @@ struct Queue: Model {
       drains.removeAll { $0[0] == .int(drain) }
       guard let steps else { return }
       // Sorted, so that equal states are equal values.
-      drains = (drains + [[.int(drain), .int(steps)]]).ordered { "\($0[0])" < "\($1[0])" }
+      drains = (drains + [[.int(drain), .int(steps)]]).sorted { "\($0[0])" < "\($1[0])" }
     }
   }
   let initial = Value.list([])
@@ -142,7 +142,7 @@ struct SetModel: Model {
     }
   }
   /// Sorts the values and drops duplicates.
-  private static func sorted(_ values: [Value]) -> [Value] { Interner(values).elements.ordered(by: precedes) }
+  private static func sorted(_ values: [Value]) -> [Value] { Interner(values).elements.sorted(by: precedes) }
   /// A total order: integers by value, then everything else by its text.
   private static func precedes(_ a: Value, _ b: Value) -> Bool {
     switch (a, b) {

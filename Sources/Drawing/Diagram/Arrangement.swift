@@ -271,7 +271,7 @@ package struct Arrangement {
     let usual = size.node.width
     let named = min(40, members.longest + (size == .chip ? 11 : 14))
     var widths = [max(size.wide, named), (size.wide + usual) / 2, named, usual].filter { $0 >= usual }
-    widths = widths.ordered(by: >)
+    widths.sort(by: >)
     return widths.indices.filter { $0 == 0 || widths[$0] != widths[$0 - 1] }.map { widths[$0] }
   }
 
@@ -337,7 +337,7 @@ package struct Arrangement {
   }
 
   private func isRoomy(in rect: Rect, gap: Size, isWide: Bool) -> Bool {
-    let all = cards.keys.ordered().compactMap { cards[$0] }
+    let all = cards.keys.sorted().compactMap { cards[$0] }
     for (index, card) in all.enumerated() {
       guard card.intersection(rect) == card else { return false }
       for other in all[(index + 1)...] {

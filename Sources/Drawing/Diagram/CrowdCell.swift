@@ -110,7 +110,7 @@ extension DiagramPane {
         states.append((state, 1))
       }
     }
-    let all = states.ordered { ($0.count, $1.state.word) > ($1.count, $0.state.word) }
+    let all = states.sorted { ($0.count, $1.state.word) > ($1.count, $0.state.word) }
     func words(_ count: Int) -> String {
       all.prefix(count).map { "\(Character($0.state.sign)) \($0.state.word) \($0.count)" }
         .joined(separator: "  ")

@@ -121,7 +121,7 @@ package struct DiagramPane: Pane {
   }
   private static func sides(_ painting: [NodeID: Int]) -> [[NodeID]] {
     let count = (painting.values.max() ?? -1) + 1
-    return (0..<count).map { side in painting.keys.filter { painting[$0] == side }.ordered() }
+    return (0..<count).map { side in painting.keys.filter { painting[$0] == side }.sorted() }
   }
   /// The word over a wall that reaches the upper edge.
   private func drawCut(_ lines: Lines, on canvas: inout Canvas, in rect: Rect) {

@@ -48,7 +48,7 @@ package final class Lines {
   private func words(_ sides: [SideWords], _ wall: Wall) -> [(place: Point, text: String)] {
     guard arrangement.regions.isEmpty else { return [] }
     var ways = CellSet(room)
-    let ids = arrangement.cards.keys.ordered()
+    let ids = arrangement.cards.keys.sorted()
     // In a crowd, everything between the cells is a way.
     for a in arrangement.isCrowd ? [] : ids {
       for b in ids where a < b {

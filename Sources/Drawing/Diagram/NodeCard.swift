@@ -143,7 +143,7 @@ struct NodeCard {
     guard !isChosen, width >= 28, count > node.timers.count, node.timers.count > 1 else { return [] }
     let name = node.timers.map(\.name.columns).max() ?? 0
     return [[]]
-      + node.timers.ordered { ($0.due, $0.name) < ($1.due, $1.name) }.map { timer in
+      + node.timers.sorted { ($0.due, $0.name) < ($1.due, $1.name) }.map { timer in
         let label = timer.name.padded(to: name) + " "
         return [
           Span(label, muted), Span(bar(share(of: timer), width: max(0, width - label.columns)), colour),

@@ -95,7 +95,7 @@ struct Path {
   /// Ways that leave both cards upright, or level, beside what stands between them, the nearest first.
   private static func around(_ a: Spot, _ b: Spot, in room: Rect) -> [[Spot]] {
     func nearest(_ places: [Double], to a: Double, _ b: Double) -> [Double] {
-      places.ordered { (abs($0 - a) + abs($0 - b), $0) < (abs($1 - a) + abs($1 - b), $1) }
+      places.sorted { (abs($0 - a) + abs($0 - b), $0) < (abs($1 - a) + abs($1 - b), $1) }
     }
     let rows = nearest((room.y..<room.maxY).map { Double($0) + 0.5 }, to: a.y, b.y)
     let columns = nearest((room.x..<room.maxX).map { Double($0) + 0.5 }, to: a.x, b.x)
@@ -108,7 +108,7 @@ struct Path {
       (room.x..<room.maxX).map { x in Spot(Double(x) + 0.5, Double(y) + 0.5) }
     }
     let lengths = bends.map { a.distance(to: $0) + $0.distance(to: b) }
-    return bends.indices.ordered { (lengths[$0], $0) < (lengths[$1], $1) }.map { [a, bends[$0], b] }
+    return bends.indices.sorted { (lengths[$0], $0) < (lengths[$1], $1) }.map { [a, bends[$0], b] }
   }
   private static func isFree(_ a: Spot, _ b: Spot, _ blocks: [Rect]) -> Bool {
     let steps = max(2, Int(a.distance(to: b)))

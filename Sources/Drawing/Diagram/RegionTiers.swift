@@ -12,7 +12,7 @@ struct RegionTiers {
     let groups = members.groups
     let tiers = members.tiers
     guard !tiers.isEmpty, members.near.isEmpty,
-      groups.flatMap(\.members).ordered() == Array(0..<members.nodes)
+      groups.flatMap(\.members).sorted() == Array(0..<members.nodes)
     else { return nil }
     // The lane between two regions is for their messages, and for a wall.
     let lane = rect.width < 70 ? 3 : rect.width / 6

@@ -125,7 +125,7 @@ package struct HistoryPane: Pane {
     }
   }
 
-  private var clients: [NodeID] { Set(operations.map(\.client)).ordered() }
+  private var clients: [NodeID] { Set(operations.map(\.client)).sorted() }
 
   /// The rows of bars: one for each client, and more where its operations overlap, as far as there is room.
   private func lanes(most: Int) -> [[Operation]] {

@@ -253,7 +253,7 @@ package struct TimelinePane: Pane {
     guard label.columns + 1 <= next - start else { return }
     let isCovered = (start..<start + label.columns).contains(playhead)
     var place = start
-    for sign in [playhead, fork.map { column($0, rect) } ?? playhead].ordered()
+    for sign in [playhead, fork.map { column($0, rect) } ?? playhead].sorted()
     where (place..<place + label.columns).contains(sign) && sign + label.columns < next {
       place = sign + 1
     }
@@ -266,7 +266,7 @@ package struct TimelinePane: Pane {
     let playhead = column(now, rect)
     let y = rect.y + row
     let limit = column(max(edge, now), rect)
-    let ranked = spells.ordered { ($0.kind, $0.start) < ($1.kind, $1.start) }
+    let ranked = spells.sorted { ($0.kind, $0.start) < ($1.kind, $1.start) }
     var owner: [Int: Int] = [:]
     for (index, spell) in ranked.enumerated() {
       let last = min(limit, spell.end.map { max(column(spell.start, rect), column($0, rect) - 1) } ?? limit)

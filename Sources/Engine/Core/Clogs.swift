@@ -66,7 +66,7 @@ extension Core {
     // A hold is only needed while its message is under way.
     holds.removeAll { !moving.contains($0.message) }
     var last: Int64 = 0
-    for index in waiting.ordered(by: { flights[$0].message < flights[$1].message }) {
+    for index in waiting.sorted(by: { flights[$0].message < flights[$1].message }) {
       proceed(index, notBefore: last)
       last = flights[index].due
     }

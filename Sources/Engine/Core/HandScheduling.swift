@@ -27,7 +27,7 @@ extension Core {
     guard !isManual else { return }
     // The waiting messages are delivered now, in the order in which they came.
     let waiting = flights.indices.filter { flights[$0].state == .ready }
-      .ordered { flights[$0].order < flights[$1].order }
+      .sorted { flights[$0].order < flights[$1].order }
     for index in waiting { handOver(index) }
   }
 

@@ -135,7 +135,7 @@ extension Core {
     }
     var lost: [Int] = []
     for key in index.keys { lost += lostWrites(of: key, held) }
-    return lost.ordered()
+    return lost.sorted()
   }
 
   /// The lost writes of one key.

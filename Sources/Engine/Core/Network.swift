@@ -347,7 +347,7 @@ struct Network: Sendable {
     var cutKindMasks: [Int: UInt64] = [:]
     // The order does not matter, because the bits are combined.
     for cut in kindCuts { cutKindMasks[cut.pair, default: 0] |= 1 << UInt64(cut.kind & 63) }
-    for pair in Set(named.keys).union(cuts).union(clogged).union(cutKindMasks.keys).ordered() {
+    for pair in Set(named.keys).union(cuts).union(clogged).union(cutKindMasks.keys).sorted() {
       places[pair] = UInt32(links.count)
       links.append(
         Link(

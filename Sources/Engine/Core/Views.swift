@@ -39,7 +39,7 @@ extension Core {
   /// The messages under way, in the order in which they were sent.
   func flightViews(_ payloads: @escaping MessagePayloads) -> [MessageView] {
     let mayStop = network.stopsAny
-    return flights.filter(\.isUnderWay).ordered { $0.message < $1.message }
+    return flights.filter(\.isUnderWay).sorted { $0.message < $1.message }
       .map { view(of: $0, payloads, mayStop: mayStop) }
   }
   /// - Parameter mayStop: whether a cut or a partition stops messages anywhere.

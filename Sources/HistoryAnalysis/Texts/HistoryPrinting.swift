@@ -30,7 +30,7 @@ extension HistoryText {
         ends.append(Line(place: .max, rank: 3, call: index))
       }
     }
-    let ordered = ends.ordered { ($0.place, $0.rank, $0.call) < ($1.place, $1.rank, $1.call) }
+    let ordered = ends.sorted { ($0.place, $0.rank, $0.call) < ($1.place, $1.rank, $1.call) }
     return ordered.enumerated().map { index, end in
       EDN(.map(entries(of: end, in: history, index: index))).description
     }

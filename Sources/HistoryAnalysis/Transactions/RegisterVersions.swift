@@ -153,7 +153,7 @@ extension RegisterVersions {
       if let seen = seen(element) { values[history.elements[element].key].append(seen) }
     }
     for key in history.keys.indices where values[key].count > 1 {
-      link(values[key].ordered { ($0.lastBegin, $0.element) < ($1.lastBegin, $1.element) }, key, in: &graph)
+      link(values[key].sorted { ($0.lastBegin, $0.element) < ($1.lastBegin, $1.element) }, key, in: &graph)
     }
   }
 

@@ -132,7 +132,7 @@ extension DependencyGraph {
   fileprivate mutating func linkCalls(of history: TransactionHistory) {
     let committed = history.transactions.indices.filter { history.transactions[$0].fate == .committed }
     func link(_ members: [Int], _ kind: Kind) {
-      let sorted = members.ordered { (history.call($0).invoked, $0) < (history.call($1).invoked, $1) }
+      let sorted = members.sorted { (history.call($0).invoked, $0) < (history.call($1).invoked, $1) }
       let row = Row(sorted, in: &self)
       for member in sorted where history.call(member).outcome == .ok {
         guard let end = history.call(member).returned else { continue }

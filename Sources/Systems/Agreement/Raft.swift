@@ -258,7 +258,7 @@ struct Raft: System {
         "store", .list(.text),
         "the state machine: each key's value after applying committed entries"
       ) { node in
-        .list(node.values.ordered { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") })
+        .list(node.values.sorted { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") })
       },
     ]
     var badge: Badge {

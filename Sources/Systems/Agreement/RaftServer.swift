@@ -54,7 +54,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
   }
   /// The largest number that a majority has reached; `own` is that of this server.
   private func reached(_ numbers: [NodeID: Int], own: Int) -> Int {
-    (peers.map { numbers[$0, default: 0] } + [own]).ordered(by: >)[majority - 1]
+    (peers.map { numbers[$0, default: 0] } + [own]).sorted(by: >)[majority - 1]
   }
 
   mutating func start(_ io: inout Effects<Host>) { waitForLeader(&io) }

@@ -82,7 +82,7 @@ struct Synod: System {
         if records.count(where: { $0.contains(proposal) }) >= majority { found.append(proposal) }
       }
     }
-    return found.ordered { $0.ballot < $1.ballot }
+    return found.sorted { $0.ballot < $1.ballot }
   }
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk()

@@ -66,7 +66,7 @@ struct Bigtable: System {
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads, .linearizable]
   static let eventualInvariants = [
     Invariant<Server>("each tablet has one server") { nodes in
-      nodes.flatMap { $0.serving.map(\.place) }.ordered() == Array(tablets.indices)
+      nodes.flatMap { $0.serving.map(\.place) }.sorted() == Array(tablets.indices)
     }
   ]
 

@@ -67,7 +67,7 @@ struct CRDT: System {
     Invariant("an item is present unless a remove observed its last add") { servers in
       let gone = servers.flatMap(\.disk.removed)
       let added = servers.flatMap(\.disk.added).filter { !gone.contains($0.tag) }
-      let items = Set(added.map(\.item)).ordered()
+      let items = Set(added.map(\.item)).sorted()
       return servers.allSatisfy { server in
         if case .orSet(let set) = server.disk.set { set.items == items } else { true }
       }

@@ -175,9 +175,9 @@ extension Dynamo {
     /// The cart after this request, from the items of all versions that were read.
     func change(_ items: Set<String>) -> [String] {
       switch self {
-      case .read: items.ordered()
-      case .add(_, let item): items.union([item]).ordered()
-      case .remove(_, let item): items.subtracting([item]).ordered()
+      case .read: items.sorted()
+      case .add(_, let item): items.union([item]).sorted()
+      case .remove(_, let item): items.subtracting([item]).sorted()
       }
     }
   }

@@ -184,7 +184,7 @@ extension Dynamo {
         let items = Set(request.versions.flatMap(\.items))
         repair(request, &io)
         if case .read = request.request {
-          io.reply(.list(items.ordered().map(Value.text)), to: request.call)
+          io.reply(.list(items.sorted().map(Value.text)), to: request.call)
           close(place, &io)
         } else {
           write(request.request.change(items), place, &io)
@@ -240,7 +240,7 @@ extension Dynamo {
       guard new != old else { return }
       disk.carts.removeAll { $0.key == key }
       disk.carts.append(Cart(key: key, versions: new))
-      disk.carts = disk.carts.ordered { $0.key < $1.key }
+      disk.carts.sort { $0.key < $1.key }
       if new.count > 1, new.count > old.count {
         io.note("keeps \(new.map(\.description).joined(separator: " and ")) as siblings: they're concurrent")
       }

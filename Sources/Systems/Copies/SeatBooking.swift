@@ -230,7 +230,7 @@ struct SeatBooking: System {
       case .press(let claim), .retry(let claim): ask(claim, &io)
       case .exchange:
         guard settings.mode == .perRegion else { return }
-        let list = Message.list(sales: disk.sales, cancelled: disk.cancelled.ordered())
+        let list = Message.list(sales: disk.sales, cancelled: disk.cancelled.sorted())
         io.broadcast(list, to: nodes.filter { $0 != id })
         io.setTimer(.exchange, after: settings.exchange)
       }

@@ -195,7 +195,7 @@ struct ReplicatedKV: System {
     private var safeCount: Int {
       var counts = held
       counts[id.index] = disk.log.count
-      return counts.ordered(by: >)[majority - 1]
+      return counts.sorted(by: >)[majority - 1]
     }
     private func value(of key: String) -> String? { disk.log.last { $0.key == key }?.value }
 

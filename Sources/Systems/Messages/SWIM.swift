@@ -120,7 +120,7 @@ struct SWIM: System {
   }
   private static func rumors(in run: Simulation<SWIM>) -> [[Value]] {
     let members = run.replicas.compactMap(\.process)
-    let named = Set(members.flatMap { $0.suspects + $0.dead }).ordered()
+    let named = Set(members.flatMap { $0.suspects + $0.dead }).sorted()
     return named.map { id in
       let isUp = members.contains { $0.id == id }
       let since = members.filter { $0.dead.contains(id) }.map { $0.opinions[id.index].since }
@@ -328,7 +328,7 @@ struct SWIM: System {
       var rumors: [Rumor] = []
       if opinions[receiver.index].state != .alive { rumors.append(rumor(about: receiver)) }
       if !fresh.isEmpty {
-        fresh = fresh.ordered { ($0.copies, $1.member) > ($1.copies, $0.member) }
+        fresh.sort { ($0.copies, $1.member) > ($1.copies, $0.member) }
         for place in fresh.indices.prefix(SWIM.mostRumors) {
           fresh[place].copies -= 1
           if fresh[place].member != receiver { rumors.append(rumor(about: fresh[place].member)) }

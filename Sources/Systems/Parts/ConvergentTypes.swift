@@ -94,7 +94,7 @@ struct ORSet: Convergent {
   private(set) var additions: [Addition] = []
   init() {}
   /// In alphabetical order.
-  var items: [String] { Set(additions.filter { !$0.isRemoved }.map(\.item)).ordered() }
+  var items: [String] { Set(additions.filter { !$0.isRemoved }.map(\.item)).sorted() }
 
   mutating func add(_ item: String, at replica: NodeID) {
     let number = additions.count { $0.tag.node == replica } + 1

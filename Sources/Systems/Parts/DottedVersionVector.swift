@@ -39,7 +39,7 @@ struct KnownWrites: Hashable, Sendable, CustomStringConvertible {
   }
   mutating func formUnion(_ other: KnownWrites) {
     firsts = zip(firsts, other.firsts).map { max($0, $1) }
-    others = Set(others + other.others).filter { $0.number > firsts[$0.node.index] }.ordered()
+    others = Set(others + other.others).filter { $0.number > firsts[$0.node.index] }.sorted()
     closeGaps()
   }
   func union(_ other: KnownWrites) -> KnownWrites {
@@ -114,6 +114,6 @@ extension Array where Element: Versioned {
     for value in self where !kept.contains(value) {
       if !contains(where: { $0 != value && value.clock.isKnown(to: $0.clock) }) { kept.append(value) }
     }
-    return kept.ordered { $0.clock.dot < $1.clock.dot }
+    return kept.sorted { $0.clock.dot < $1.clock.dot }
   }
 }

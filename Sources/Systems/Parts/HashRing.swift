@@ -22,7 +22,7 @@ struct HashRing: Sendable {
   private let tokens: [Token]
 
   init(tokens: [Token]) {
-    self.tokens = tokens.ordered { ($0.place, $0.node) < ($1.place, $1.node) }
+    self.tokens = tokens.sorted { ($0.place, $0.node) < ($1.place, $1.node) }
   }
   init(nodes: [NodeID], virtualNodes: Int) {
     self.init(tokens: nodes.flatMap { HashRing.tokens(of: $0, count: virtualNodes) })

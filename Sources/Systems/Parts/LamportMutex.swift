@@ -51,7 +51,7 @@ struct LamportMutex: Sendable {
     let known = others.compactMap { other in
       words[other.index].asks.map { LamportStamp(time: $0, node: other) }
     }
-    return (known + (own.map { [$0] } ?? [])).ordered()
+    return (known + (own.map { [$0] } ?? [])).sorted()
   }
   var isFirst: Bool { own != nil && queue.first == own }
   /// The nodes that have sent nothing later than this node's own request.

@@ -11,7 +11,7 @@ struct WordCount: Equatable, Sendable {
   }
   /// Adds up the counts of equal words. The result is in the order of the alphabet.
   static func sum(_ counts: [WordCount]) -> [WordCount] {
-    counts.ordered { $0.word < $1.word }.reduce(into: []) { sums, next in
+    counts.sorted { $0.word < $1.word }.reduce(into: []) { sums, next in
       if sums.last?.word == next.word {
         sums[sums.count - 1].count += next.count
       } else {

@@ -89,7 +89,7 @@ struct MapReduce: System {
       "words", "the twenty most frequent words in the index",
       [FieldSchema("word", .text, "the word"), FieldSchema("count", .int, "how often it occurs")]
     ) { run in
-      let words = run.index?.words.ordered { ($1.count, $0.word) < ($0.count, $1.word) } ?? []
+      let words = run.index?.words.sorted { ($1.count, $0.word) < ($0.count, $1.word) } ?? []
       return words.prefix(20).map { [.text($0.word), .int($0.count)] }
     },
   ]
@@ -125,7 +125,7 @@ extension Simulation<MapReduce> {
       let log = process(lastAt: id)?.log ?? []
       return (condition(of: id) == .down ? log.map(\.afterCrash) : log).map { (id, $0) }
     }
-    return all.ordered { ($0.1.begin, $0.0) < ($1.1.begin, $1.0) }
+    return all.sorted { ($0.1.begin, $0.0) < ($1.1.begin, $1.0) }
   }
 }
 

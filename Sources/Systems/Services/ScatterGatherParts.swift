@@ -61,7 +61,7 @@ extension ScatterGather {
         }
         ranked.pages[place].score = (score * 100).rounded() / 100
       }
-      ranked.pages = ranked.pages.ordered { ($1.score, $0.page) < ($0.score, $1.page) }
+      ranked.pages.sort { ($1.score, $0.page) < ($0.score, $1.page) }
       ranked.pages = Array(ranked.pages.prefix(5))
       return ranked
     }
@@ -156,7 +156,7 @@ extension InvertedIndex {
   /// The pages on which at least one of the words stands.
   func hits(for words: [String], by server: NodeID) -> [ScatterGather.Hit] {
     let postings = words.map { self[$0] }
-    return Set(postings.joined().map(\.page)).ordered().map { page in
+    return Set(postings.joined().map(\.page)).sorted().map { page in
       let counts = postings.map { $0.first { $0.page == page }?.count ?? 0 }
       return ScatterGather.Hit(page: page, server: server, counts: counts)
     }

@@ -327,7 +327,7 @@ extension SharedPool {
     /// `sssv.....`: three servers work for the shop, and one for videos.
     func signs(of count: Int) -> String {
       let names = SharedPool.description.nodes
-      let busy = servers.current.map(\.sender.index).ordered().map { names[$0].prefix(1) }.joined()
+      let busy = servers.current.map(\.sender.index).sorted().map { names[$0].prefix(1) }.joined()
       return busy + String(repeating: ".", count: max(0, count - working))
     }
   }

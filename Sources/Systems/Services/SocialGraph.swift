@@ -373,7 +373,7 @@ extension Simulation<SocialGraph> {
   fileprivate var timelines: [SocialGraph.Server.Timeline] { servers.flatMap(\.timelines) }
   /// How long so many tenths of the users waited at most.
   fileprivate func wait(of tenths: Int) -> Value {
-    let waits = timelines.map(\.wait).ordered()
+    let waits = timelines.map(\.wait).sorted()
     return waits.isEmpty ? .none : .time(.microseconds(waits[waits.count * tenths / 10]))
   }
 }

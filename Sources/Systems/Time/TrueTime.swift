@@ -67,7 +67,7 @@ struct TrueTime: System {
       let all = run.replicas.flatMap { replica in
         (replica.disk?.log ?? []).map { (number: $0.number, node: replica.id, entry: $0) }
       }
-      return all.ordered { $0.number < $1.number }.map { row in
+      return all.sorted { $0.number < $1.number }.map { row in
         [
           .int(row.number), .text(row.entry.key), .node(row.node), .time(row.entry.stamp - .zero),
           .time(row.entry.wait), .time(row.entry.epsilon), .bool(!open.contains(row.number)),

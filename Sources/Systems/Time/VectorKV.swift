@@ -115,8 +115,8 @@ struct VectorKV: System {
   static let historyGuarantees = [HistoryGuarantee.lostAcked]
   static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same values") { servers in
-      let first = servers.first?.disk.items.ordered { $0.key < $1.key }.map(\.versions)
-      return servers.allSatisfy { $0.disk.items.ordered { $0.key < $1.key }.map(\.versions) == first }
+      let first = servers.first?.disk.items.sorted { $0.key < $1.key }.map(\.versions)
+      return servers.allSatisfy { $0.disk.items.sorted { $0.key < $1.key }.map(\.versions) == first }
     }
   ]
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {

@@ -89,7 +89,7 @@ extension Workshop {
       let groups = Outcome.allCases.map { outcome in against.filter { $0.outcome == outcome } }
       if against.first?.request.isForged == true { return ["\(against.count)x no authentication"] }
       let large = groups.filter { !$0.isEmpty && $0.count * 5 >= against.count }
-      return large.ordered { $0.count > $1.count }.prefix(2).map { group in
+      return large.sorted { $0.count > $1.count }.prefix(2).map { group in
         let isEast = group.count { $0.request.region == 1 } * 10 > group.count * 9
         return "\(group.count)x " + (isEast ? "east: " : "") + group[0].outcome.words
       }
@@ -118,7 +118,7 @@ extension Workshop {
         let missing = visits.filter { visit in !stores.contains { $0[visit.request.key] != nil } }
         return share(without: missing, percent)
       case .p99(let most):
-        let times = visits.map(\.latency).ordered()
+        let times = visits.map(\.latency).sorted()
         let slow = visits.filter { $0.latency > most * 1_000 }
         return time(times.isEmpty ? nil : times[(times.count * 99 + 99) / 100 - 1], most, slow)
       case .alarm(let most): return alarm(within: most)
