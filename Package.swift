@@ -1,26 +1,17 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// Whether warnings are errors in our own targets. Only `Tests/run` sets this variable, because a newer
-/// compiler with new warnings must not prevent an installation.
-let isStrict = Context.environment["NETSPLIT_STRICT"] != nil
-let strict: [SwiftSetting] =
-  (isStrict ? [.treatAllWarnings(as: .error)] : [])
-  // An installed program needs no debug information, which takes a tenth of the build time. The flag
-  // goes to the frontend, because SwiftPM puts its own `-g` behind our flags for the driver.
-  + [.unsafeFlags(["-Xfrontend", "-gnone"], .when(configuration: .release))]
-let strictC: [CSetting] =
-  [.enableWarning("all"), .enableWarning("extra")] + (isStrict ? [.treatAllWarnings(as: .error)] : [])
+/// Lets other modules specialize and inline a module's code, which makes the generic engine about five times
+/// faster. `netsplit-bench specialization` checks that it still works.
+let crossModuleOptimized: [SwiftSetting] = [
+  .unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))
+]
 
-/// Settings for modules whose code the compiler may specialise and inline in other modules. The generic
-/// engine is about five times faster when it is compiled for each system. The access to a cell of a
-/// canvas is inlined.
-let specialised: [SwiftSetting] =
-  strict + [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
+/// For tests, and for code that runs only once per key press or subcommand. Optimization would account for
+/// four fifths of their compile time.
+let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
-/// Settings for tests, and for code that runs once for a verb, a key or a page. Optimising takes four fifths
-/// of the time to compile. What runs for each event or each cell stands in the other modules.
-let unoptimised: [SwiftSetting] = strict + [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+let cWarnings: [CSetting] = [.enableWarning("all"), .enableWarning("extra")]
 
 let package = Package(
   name: "netsplit",
@@ -28,103 +19,92 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.5.0")
   ],
   targets: [
-    .target(name: "Engine", swiftSettings: specialised),
-    .target(name: "Checkers", dependencies: ["Engine"], swiftSettings: strict),
-    .target(name: "HistoryAnalysis", dependencies: ["Checkers", "Engine"], swiftSettings: strict),
-    .target(name: "Systems", dependencies: ["Engine"], swiftSettings: strict),
-    .target(name: "Workloads", dependencies: ["Engine"], swiftSettings: strict),
-    .target(name: "Sessions", dependencies: ["Checkers", "Engine"], swiftSettings: strict),
-    .target(name: "Wording", dependencies: ["Sessions", "Engine"], swiftSettings: strict),
-    .target(name: "LessonTexts", swiftSettings: strict, plugins: [.plugin(name: "EmbedLessons")]),
+    .target(name: "Engine", swiftSettings: crossModuleOptimized),
+    .target(name: "Checkers", dependencies: ["Engine"]),
+    .target(name: "HistoryAnalysis", dependencies: ["Checkers", "Engine"]),
+    .target(name: "Systems", dependencies: ["Engine"]),
+    .target(name: "Workloads", dependencies: ["Engine"]),
+    .target(name: "Sessions", dependencies: ["Checkers", "Engine"]),
+    .target(name: "Wording", dependencies: ["Sessions", "Engine"]),
+    .target(name: "LessonTexts", plugins: ["EmbedLessons"]),
     .plugin(
-      name: "EmbedLessons", capability: .buildTool(), dependencies: [.target(name: "lesson-embedder")],
+      name: "EmbedLessons", capability: .buildTool(),
+      dependencies: ["lesson-embedder"],
       path: "Sources/EmbedLessons"),
-    .executableTarget(name: "lesson-embedder", swiftSettings: unoptimised),
-    .target(name: "Conditions", dependencies: ["Sessions", "Checkers", "Engine"], swiftSettings: strict),
+    .executableTarget(name: "lesson-embedder"),
+    .target(name: "Conditions", dependencies: ["Sessions", "Checkers", "Engine"]),
     .target(
       name: "Lessons",
       dependencies: ["LessonTexts", "Conditions", "Sessions", "Engine"],
-      swiftSettings: unoptimised),
-    .target(name: "TUI", swiftSettings: specialised),
-    .target(name: "CMemory", cSettings: strictC),
-    .target(name: "CTerminal", cSettings: strictC, linkerSettings: [.linkedLibrary("ncursesw")]),
-    .target(name: "Curses", dependencies: ["TUI", "CTerminal"], swiftSettings: strict),
-    .target(
-      name: "Drawing", dependencies: ["TUI", "Wording", "Sessions", "Checkers", "Engine"],
-      swiftSettings: strict),
+      swiftSettings: unoptimized),
+    .target(name: "TUI", swiftSettings: crossModuleOptimized),
+    .target(name: "CMemory", cSettings: cWarnings),
+    .target(name: "CTerminal", cSettings: cWarnings, linkerSettings: [.linkedLibrary("ncursesw")]),
+    .target(name: "Curses", dependencies: ["TUI", "CTerminal"]),
+    .target(name: "Drawing", dependencies: ["TUI", "Wording", "Sessions", "Checkers", "Engine"]),
     .target(
       name: "App",
       dependencies: ["Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Checkers", "Engine"],
-      swiftSettings: unoptimised),
+      swiftSettings: unoptimized),
     .target(
       name: "Console",
       dependencies: [
         "Sessions", "Engine", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
-      swiftSettings: unoptimised),
-    .target(
-      name: "Benchmarks",
+      swiftSettings: unoptimized),
+    .executableTarget(
+      name: "netsplit-bench",
       dependencies: [
         "Workloads", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
-        "HistoryAnalysis", "Checkers", "Engine",
-        "CTerminal", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+        "HistoryAnalysis", "Checkers", "Engine", "CMemory", "CTerminal",
+        .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
-      swiftSettings: unoptimised),
+      exclude: ["README.md", "textual_peer.py"],
+      swiftSettings: unoptimized),
     .executableTarget(
       name: "netsplit",
       dependencies: [
-        "Benchmarks", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
-        "HistoryAnalysis", "Checkers", "Engine",
-        "CMemory", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+        "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions", "HistoryAnalysis",
+        "Checkers", "Engine", "CMemory", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
-      swiftSettings: unoptimised),
-    .target(
-      name: "TestSupport", dependencies: ["CTerminal", "TUI"], path: "Tests/TestSupport",
-      swiftSettings: strict),
-    .target(name: "Sampling", path: "Tests/Sampling", swiftSettings: unoptimised),
-    // Like App, it keeps the messages of runtime traps in a release build. EndingTests looks for one.
+      swiftSettings: unoptimized),
+    .target(name: "TestSupport", dependencies: ["CTerminal", "TUI"], path: "Tests/TestSupport"),
+    .target(name: "Sampling", path: "Tests/Sampling"),
+    // Unoptimized so that runtime traps keep their messages, which EndingTests looks for.
     .executableTarget(
-      name: "terminal-probe", dependencies: ["Curses", "TUI", "TestSupport"], path: "Tests/TerminalProbe",
-      swiftSettings: unoptimised),
-    .testTarget(
-      name: "EngineTests", dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Engine"],
-      swiftSettings: unoptimised),
-    .testTarget(
-      name: "CheckersTests", dependencies: ["Sampling", "HistoryAnalysis", "Checkers", "Engine"],
-      swiftSettings: unoptimised),
+      name: "terminal-probe",
+      dependencies: ["Curses", "TUI", "TestSupport"],
+      path: "Tests/TerminalProbe",
+      swiftSettings: unoptimized),
+    .testTarget(name: "EngineTests", dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Engine"]),
+    .testTarget(name: "CheckersTests", dependencies: ["Sampling", "HistoryAnalysis", "Checkers", "Engine"]),
     .testTarget(
       name: "SystemsTests",
-      dependencies: ["Sampling", "Workloads", "Wording", "Sessions", "Systems", "Engine"],
-      swiftSettings: unoptimised),
+      dependencies: ["Sampling", "TestSupport", "Workloads", "Wording", "Sessions", "Systems", "Engine"]),
     .testTarget(
       name: "SessionsTests",
-      dependencies: ["Sampling", "Wording", "Sessions", "Systems", "HistoryAnalysis", "Checkers", "Engine"],
-      swiftSettings: unoptimised),
+      dependencies: ["Sampling", "Wording", "Sessions", "Systems", "HistoryAnalysis", "Checkers", "Engine"]),
     .testTarget(
       name: "LessonsTests",
-      dependencies: ["Sampling", "Lessons", "Conditions", "Wording", "Sessions", "Systems", "Engine"],
-      swiftSettings: unoptimised),
-    .testTarget(name: "TUITests", dependencies: ["TUI"], swiftSettings: unoptimised),
-    .testTarget(
-      name: "CursesTests", dependencies: ["TUI", "TestSupport", "terminal-probe"],
-      swiftSettings: unoptimised),
+      dependencies: [
+        "Sampling", "TestSupport", "Lessons", "Conditions", "Wording", "Sessions", "Systems", "Engine",
+      ]),
+    .testTarget(name: "TUITests", dependencies: ["TUI"]),
+    .testTarget(name: "CursesTests", dependencies: ["TUI", "TestSupport", "terminal-probe"]),
     .testTarget(
       name: "AppTests",
       dependencies: [
-        "Sampling", "App", "Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Workloads",
-        "Systems", "Checkers", "Engine",
-      ],
-      swiftSettings: unoptimised),
+        "Sampling", "TestSupport", "App", "Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions",
+        "Workloads", "Systems", "Checkers", "Engine",
+      ]),
     .testTarget(
       name: "EndToEndTests",
-      dependencies: ["Sampling", "TestSupport", "TUI", "Sessions", "Systems", "netsplit"],
-      swiftSettings: unoptimised),
-    .testTarget(name: "TidyTests", swiftSettings: unoptimised),
+      dependencies: ["Sampling", "TestSupport", "TUI", "Sessions", "Systems", "netsplit"]),
+    .testTarget(name: "TidyTests"),
   ],
   swiftLanguageModes: [.v6]
 )
 
-/// Leaves out the tests of all other modules. `Tests/run Engine` sets this variable to `Engine`.
-if let module = Context.environment["NETSPLIT_TESTS_OF"] {
-  package.targets.removeAll { $0.type == .test && $0.name != "\(module)Tests" }
+for target in package.targets where target.isTest {
+  target.swiftSettings = unoptimized
 }

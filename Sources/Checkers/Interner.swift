@@ -1,8 +1,7 @@
 /// Gives distinct elements the numbers 0, 1, 2, ... in the order in which they first appear.
 ///
-/// It is inlinable, so that `HistoryAnalysis` gets it compiled for its own elements. Both modules mark long functions
-/// `@inline(never)` where the optimiser would otherwise copy them into many callers, because such copies take
-/// long to compile.
+/// It's inlinable so that `HistoryAnalysis` can specialize it. Both modules mark long functions
+/// `@inline(never)` where the optimizer would otherwise copy them into many callers, which slows the build.
 @frozen public struct Interner<Element: Hashable> {
   @usableFromInline var all: [Element] = []
   @usableFromInline var numbers: [Element: Int] = [:]

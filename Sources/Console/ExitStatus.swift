@@ -1,7 +1,7 @@
 import ArgumentParser
 import Sessions
 
-/// The exit status of a verb. Scripts rely on these numbers.
+/// The exit status of a subcommand. Scripts rely on these numbers.
 package enum ExitStatus: Int32, CaseIterable {
   case checkFailed = 1
   /// The check was not complete, and found nothing wrong so far.
@@ -25,7 +25,7 @@ package enum ExitStatus: Int32, CaseIterable {
     }
   }
 
-  /// Prints the message on standard error. Returns the error that ends the verb with this status.
+  /// Prints the message on standard error. Returns the error that ends the subcommand with this status.
   package func error(_ message: String) -> any Error {
     warn("netsplit: \(message)")
     return ExitCode(rawValue)
@@ -40,8 +40,7 @@ package enum ExitStatus: Int32, CaseIterable {
 
 /// Opens a text file.
 ///
-/// - Throws: the error that ends the verb, with status 66 when the file cannot be opened and 65 when
-///   it is no text.
+/// - Throws: An exit code of 66 if the file can't be opened, or 65 if it isn't text.
 package func open(_ path: String, mayBeCut: Bool = false) throws -> TextFile {
   do {
     return try TextFile(reading: path, mayBeCut: mayBeCut)

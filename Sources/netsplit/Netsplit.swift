@@ -1,5 +1,4 @@
 import ArgumentParser
-import Benchmarks
 import CMemory
 import Console
 import Glibc
@@ -19,18 +18,17 @@ struct Netsplit: ParsableCommand {
       KeysCommand.self,
       HistoryCommand.self, NewCommand.self, AuthorCommand.self,
       RecapCommand.self, ReviewCommand.self, ProgressCommand.self, StatsCommand.self,
-      BenchVerb.self,
     ], defaultSubcommand: CourseCommand.self)
   static let version = "0.1.0"
 
-  /// Parses the arguments and runs their verb. Errors quote what the user typed, but without control
-  /// characters, because a terminal would obey them.
+  /// Parses the arguments and runs the subcommand. Error messages quote the user's input, so we strip
+  /// control characters that a terminal would interpret.
   static func main() {
     keep_memory()
     prepareStreams()
     do {
-      let verbs = configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"]
-      if let topic = try HelpTopic.asked(for: Array(CommandLine.arguments.dropFirst()), verbs: verbs) {
+      let names = configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"]
+      if let topic = try HelpTopic.asked(for: Array(CommandLine.arguments.dropFirst()), subcommands: names) {
         return say(topic.text, ending: "")
       }
       var command = try parseAsRoot()

@@ -1,42 +1,21 @@
-import Foundation
 import TUI
+import TestSupport
 import Testing
 
 @testable import App
 @testable import Drawing
 
-/// Expected screens in `Tests/Golden/screens`: `UPDATE_GOLDEN=1 swift test` rewrites them; the diff is read.
+/// Compares screens with the golden files in `Tests/Golden/screens`.
 enum Golden {
-  static let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .appending(path: "Golden/screens")
-  static let isUpdating = ProcessInfo.processInfo.environment["UPDATE_GOLDEN"] == "1"
-
-  /// - Parameter hint: how to look at what has changed.
+  /// Records a mismatch as an issue instead of throwing it, so that a test reports all of its screens.
   static func check(
     _ text: String, _ name: String, hint: String = "", sourceLocation: SourceLocation = #_sourceLocation
   ) throws {
-    let file = folder.appending(path: name)
-    if isUpdating {
-      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-      try Data(text.utf8).write(to: file)
-      return
+    do {
+      try GoldenFile("screens/\(name)").check(text, hint: hint)
+    } catch let mismatch as GoldenFile.Mismatch {
+      Issue.record("\(mismatch)", sourceLocation: sourceLocation)
     }
-    let expected = try? String(contentsOf: file, encoding: .utf8)
-    guard expected != text else { return }
-    let before = (expected ?? "").split(separator: "\n", omittingEmptySubsequences: false)
-    let after = text.split(separator: "\n", omittingEmptySubsequences: false)
-    let rows = (0..<max(before.count, after.count)).filter { row in
-      (row < before.count ? before[row] : "") != (row < after.count ? after[row] : "")
-    }
-    let lines = rows.prefix(5).flatMap { row in
-      [
-        "row \(row):", "- \(row < before.count ? before[row] : "")",
-        "+ \(row < after.count ? after[row] : "")",
-      ]
-    }
-    Issue.record(
-      "\(name) differs; UPDATE_GOLDEN=1 rewrites it\n\(lines.joined(separator: "\n"))\n\(hint)",
-      sourceLocation: sourceLocation)
   }
 
   /// Reviews a scene as people see it: its text at a few sizes, and its colours at the first of them.

@@ -12,7 +12,7 @@ import Testing
 ///
 /// Random keys soon repair such a state, so the storm comes in short bursts that each start from it afresh.
 /// If one traps, the last test case that started names the system and the state. To repeat it:
-/// `NETSPLIT_SWEEP=1 Tests/run App KeyStorm`.
+/// `NETSPLIT_SWEEP=1 swift test --filter KeyStorm`.
 @Suite(.serialized) struct KeyStormTests {
   enum State: CaseIterable {
     case nodesDown, clientsDown, noClients, nothingInFlight, longLists

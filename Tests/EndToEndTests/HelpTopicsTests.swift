@@ -3,7 +3,7 @@ import Sampling
 import TestSupport
 import Testing
 
-/// What `netsplit help` explains besides verbs, held against the tables that the program works with.
+/// Checks the topics of `netsplit help` against the tables that the program itself uses.
 @Suite struct HelpTopicsTests {
   static let topics = ["keys", "commands", "histories", "files", "terminals", "lesson"]
 
@@ -23,7 +23,7 @@ import Testing
     for line in result.outputLines where line.count > 80 { Issue.record("help \(topic): \(line)") }
   }
 
-  @Test func helpNamesTheTopicsAndStillExplainsVerbs() throws {
+  @Test func helpNamesTheTopicsAndStillExplainsSubcommands() throws {
     let overview = flowed(try Program().run("help").output)
     #expect(overview.contains("`netsplit help TOPIC`"))
     #expect(overview.contains(Self.topics.joined(separator: ", ")))
@@ -56,12 +56,12 @@ import Testing
     }
   }
 
-  @Test func commandsTellEveryVerbAndEveryEnding() throws {
+  @Test func commandsTopicListsEverySubcommandAndExitStatus() throws {
     let commands = try help("commands")
     let overview = try Program().run("help").outputLines.drop { $0 != "SUBCOMMANDS:" }.dropFirst()
-    let verbs = overview.compactMap { $0.firstMatch(of: #/^  ([a-z]+) /#)?.output.1 }
-    #expect(verbs.count > 15)
-    for verb in verbs { #expect(commands.contains(" \(verb) "), "\(verb)") }
+    let subcommands = overview.compactMap { $0.firstMatch(of: #/^  ([a-z]+) /#)?.output.1 }
+    #expect(subcommands.count > 15)
+    for subcommand in subcommands { #expect(commands.contains(" \(subcommand) "), "\(subcommand)") }
     for name in ["history check", "new lesson", "progress export"] { #expect(commands.contains(name)) }
     let endings = try #require(commands.split(separator: "EXIT STATUS").last)
     for status in ["0", "1", "2", "64", "65", "66", "69", "70"] { #expect(endings.contains(" \(status) ")) }

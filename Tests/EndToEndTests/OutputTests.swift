@@ -17,7 +17,7 @@ import Testing
       ["/bin/sh", "-c", "cd \(program.folder); \(line)"], environment: environment ?? usual, seconds: 60)
   }
 
-  static let verbs = [
+  static let subcommands = [
     "systems", "systems --json", "inspect ping-stream", "lessons",
     "lessons --card what-is-a-distributed-system", "keys",
     "keys --json", "run ping-stream", "run ping-stream --json", "chaos ping-stream --seeds 0...2",
@@ -31,10 +31,12 @@ import Testing
     "help run",
   ]
 
-  @Test(.long, arguments: verbs) func `a full disk ends every verb with one sentence`(_ verb: String) throws {
+  @Test(.long, arguments: subcommands) func `a full disk ends every subcommand with one sentence`(
+    _ subcommand: String
+  ) throws {
     for end in [">/dev/full", ">&-"] {
-      let result = try Self.shell("netsplit \(verb) \(end)", in: try ProgressCommandTests.program())
-      #expect(result.code == 66, "\(verb) \(end): \(result.errors)")
+      let result = try Self.shell("netsplit \(subcommand) \(end)", in: try ProgressCommandTests.program())
+      #expect(result.code == 66, "\(subcommand) \(end): \(result.errors)")
       #expect(result.errorLines.count == 1, "\(result.errors)")
       #expect(result.errors.hasPrefix("netsplit: can't write to standard output: "), "\(result.errors)")
     }
@@ -42,15 +44,15 @@ import Testing
 
   /// A parent may have ignored the signal for closed pipes, as some that start services do.
   @Test(.long, arguments: ["", "trap '' PIPE; "])
-  func `a reader that has seen enough ends a verb quietly`(_ before: String) throws {
+  func `a reader that has seen enough ends a subcommand quietly`(_ before: String) throws {
     let program = try ProgressCommandTests.program()
-    for verb in [
+    for subcommand in [
       "keys", "chaos ping-stream --seeds 0...99", "learn what-is-a-distributed-system --plain", "help keys",
     ] {
-      let line = "\(before)(sleep 0.2; netsplit \(verb); echo $? >status) | true"
+      let line = "\(before)(sleep 0.2; netsplit \(subcommand); echo $? >status) | true"
       let result = try Self.shell("\(line); sleep 0.1; cat status", in: program)
-      #expect(result.errors == "", "\(verb): \(result.errors)")
-      #expect(result.output == "\(128 + SIGPIPE)\n", "\(verb): \(result.output)")
+      #expect(result.errors == "", "\(subcommand): \(result.errors)")
+      #expect(result.output == "\(128 + SIGPIPE)\n", "\(subcommand): \(result.output)")
     }
   }
 
@@ -72,8 +74,8 @@ import Testing
   }
 
   @Test(arguments: ["run ping-stream --trace", "run ping-stream --history"])
-  func `a file that cannot be filled is said with the reason`(_ verb: String) throws {
-    let result = try Self.shell("netsplit \(verb) /dev/full", in: try Program())
+  func `a file that cannot be filled is said with the reason`(_ subcommand: String) throws {
+    let result = try Self.shell("netsplit \(subcommand) /dev/full", in: try Program())
     #expect(
       result.code == 66 && result.errors.contains("cannot write /dev/full: No space left"), "\(result.errors)"
     )
@@ -155,8 +157,8 @@ import Testing
     let before = try Set(FileManager.default.contentsOfDirectory(atPath: "/tmp"))
     let program = try Program()
     let file = try program.write("file", ProgressCommandTests.kept)
-    for verb in ["progress", "progress import \(file)", "stats"] {
-      let result = try Self.shell("netsplit \(verb)", in: program, [:])
+    for subcommand in ["progress", "progress import \(file)", "stats"] {
+      let result = try Self.shell("netsplit \(subcommand)", in: program, [:])
       #expect(result.code == 66 && result.errorLines.count == 1, "\(result.errors)")
       #expect(result.errors.contains("neither HOME nor XDG_STATE_HOME points to"), "\(result.errors)")
     }

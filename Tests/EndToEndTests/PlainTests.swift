@@ -124,7 +124,7 @@ import Testing
     #expect(progress.contains("at what-is-a-distributed-system see"))
   }
 
-  @Test func `the other verbs still need a screen`() throws {
+  @Test func `the other subcommands still need a screen`() throws {
     let run = try Self.learn(try Home(), ["--help"], [])
     #expect(run.status == .exited(0) && run.output.contains("--plain"))
     let course = try Home(["TERM": "dumb"]).visit(["course"], size: Size(200, 24))

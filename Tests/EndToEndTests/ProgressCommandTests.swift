@@ -78,10 +78,10 @@ import Testing
     let result = try program.run("progress", "import", file)
     #expect(result.code == 65 && result.errors.hasPrefix("\(file):\(expected)"), "\(result.errors)")
     #expect(Self.text(program) == Self.kept)
-    // One's own file is left as it is by the verbs that only read.
+    // Read-only subcommands leave the learner's file untouched.
     let own = try Self.program(text)
-    for verb in [["progress"], ["progress", "export"], ["stats"]] {
-      let result = try own.run(verb)
+    for subcommand in [["progress"], ["progress", "export"], ["stats"]] {
+      let result = try own.run(subcommand)
       #expect(result.code == 65 && result.errors.contains("/progress:\(expected)"), "\(result.errors)")
     }
     #expect(Self.text(own) == text)

@@ -168,10 +168,11 @@ import Testing
   }
 
   @Test(arguments: ["check", "prove", "replay", "run"])
-  func whatCannotBeOpenedEndsWith66(_ verb: String) throws {
+  func whatCannotBeOpenedEndsWith66(_ subcommand: String) throws {
     let program = try Program()
     for path in ["\(program.folder)/no\u{1B}[2J", program.folder] {
-      let result = try program.run([verb] + (verb == "run" ? ["ping-stream", "--script", path] : [path]))
+      let result = try program.run(
+        [subcommand] + (subcommand == "run" ? ["ping-stream", "--script", path] : [path]))
       #expect(result.code == 66 && result.isPlain, "\(result.errors)")
       #expect(result.errors.hasPrefix("cannot open "), "\(result.errors)")
     }

@@ -3,6 +3,7 @@ import Foundation
 import Sampling
 import Sessions
 import Systems
+import TestSupport
 import Testing
 
 @testable import Conditions
@@ -11,9 +12,8 @@ import Testing
 private let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
   .deletingLastPathComponent()
 
-/// What is wrong with a lesson is told so that a person can act on it: every message of the reader and the
-/// checker stands in `Tests/Golden/lesson-errors.txt` with a text that causes it (UPDATE_GOLDEN=1 rewrites
-/// it; the diff is read), or is expected in another test.
+/// Every error message of the lesson parser and checker is either in `Tests/Golden/lesson-errors.txt`, next
+/// to an input that causes it, or expected by another test.
 @Suite struct EveryMessageTests {
   /// What is replaced in the sound lesson, and by what.
   static let spoiled: [(String, String)] = [
@@ -113,17 +113,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
   }
 
   @Test(.long) func everyWrongTextHasTheMessageOfTheGoldenFile() throws {
-    let file = root.appending(path: "Tests/Golden/lesson-errors.txt")
-    let found = try Self.messages()
-    if ProcessInfo.processInfo.environment["UPDATE_GOLDEN"] == "1" {
-      return try found.write(to: file, atomically: true, encoding: .utf8)
-    }
-    let expected = try String(contentsOf: file, encoding: .utf8)
-    let lines = zip(found.split(separator: "\n"), expected.split(separator: "\n"))
-    let first = lines.first { $0 != $1 }
-    let new = String(first?.0 ?? "")
-    let old = String(first?.1 ?? "")
-    #expect(found == expected, "\(new)\ninstead of\n\(old)\nUPDATE_GOLDEN=1 rewrites it")
+    try GoldenFile("lesson-errors.txt").check(Self.messages())
   }
 
   /// Messages that no text can cause: guards against a system without tables, or a form that the parser
@@ -136,8 +126,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
   ]
 
   @Test(.long) func everyMessageOfTheReaderIsExpectedSomewhere() throws {
-    let golden = try String(
-      contentsOf: root.appending(path: "Tests/Golden/lesson-errors.txt"), encoding: .utf8)
+    let golden = try GoldenFile("lesson-errors.txt").read()
     let tests = try Self.literals(below: "Tests/LessonsTests").joined(separator: "\n")
     let known = golden + tests
     var missing: [String] = []

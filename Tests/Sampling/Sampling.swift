@@ -1,13 +1,14 @@
 import Glibc
 import Testing
 
-/// Whether tests try everything of which they otherwise try a sample. `Tests/sweep` asks for this.
+/// Whether tests run all of their cases instead of a sample. `Tests/sweep` turns this on.
 package let isSweep = getenv("NETSPLIT_SWEEP") != nil
 
 extension Trait where Self == ConditionTrait {
   /// Marks a test that takes more than about a second in the debug build.
   ///
-  /// Plain `swift test` skips these tests. `Tests/run` and `Tests/sweep` include them.
+  /// `swift test` skips these tests, even with `--filter`, unless `NETSPLIT_LONG=1` is set. `Tests/run` and
+  /// `Tests/sweep` include them.
   package static var long: Self {
     .enabled(if: isSweep || getenv("NETSPLIT_LONG") != nil, "a long test; set NETSPLIT_LONG=1 to run it")
   }

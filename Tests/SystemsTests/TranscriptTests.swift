@@ -3,16 +3,15 @@ import Foundation
 import Sampling
 import Sessions
 import Systems
+import TestSupport
 import Testing
 import Wording
 
-/// What a fixed script does to each system: `Tests/Golden/runs/SYSTEM.txt` has the commands of the script
-/// beside it, what they changed, and the digest of the run. The digest has to be the same in every build,
-/// process and machine. It changes only with the version of a system, or with a change of the engine that was
-/// meant; the lines above it then tell what has changed. `UPDATE_GOLDEN=1` writes the files anew.
+/// Runs a fixed script on each system. `Tests/Golden/runs/SYSTEM.txt` lists the script's commands, what they
+/// changed, and the run's digest, which must be the same in every build, process and machine. Only a new
+/// version of a system or a deliberate change to the engine may alter it.
 @Suite struct TranscriptTests {
-  private static let folder = URL(filePath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "Golden/runs")
+  private static let folder = GoldenFile.folder.appending(path: "runs")
 
   /// The systems that have a script. An unreadable folder is an error, not an empty list of test cases.
   private static func scriptedSystems() throws -> [String] {
@@ -31,18 +30,9 @@ import Wording
     let run = try Self.run(of: system)
     let transcript = Transcript(of: run).lines
     #expect(transcript.count <= 60, "nobody reads more")
-    let file = Self.folder.appending(path: "\(system).txt")
-    if ProcessInfo.processInfo.environment["UPDATE_GOLDEN"] == "1" {
-      return try Data((transcript.joined(separator: "\n") + "\n").utf8).write(to: file)
-    }
-    let expected = try TextFile(reading: file.path()).lines
-    let changes = zip(expected, transcript).filter { $0 != $1 }.prefix(3).map { "- \($0)\n+ \($1)" }
-    #expect(
-      transcript == expected,
-      """
-      \(changes.joined(separator: "\n"))
-      reproduce: netsplit run \(system) --seed 21 --script Tests/Golden/runs/\(system).script
-      """)
+    try GoldenFile("runs/\(system).txt").check(
+      transcript.joined(separator: "\n") + "\n",
+      hint: "reproduce: netsplit run \(system) --seed 21 --script Tests/Golden/runs/\(system).script")
   }
 
   private static func run(of system: String) throws -> Run {

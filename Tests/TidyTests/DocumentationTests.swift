@@ -3,7 +3,10 @@ import Testing
 
 /// What the project says of itself in READMEs and in `netsplit help`.
 @Suite struct DocumentationTests {
-  static let readmes = ["README.md", "lessons/README.md", "Sources/README.md"]
+  static let readmes = [
+    "README.md", "lessons/README.md", "Sources/README.md", "Sources/netsplit-bench/README.md",
+    ".github/CONTRIBUTING.md",
+  ]
 
   @Test func theReadmeIsShortEnoughToBeRead() throws {
     let lines = try SourceTree.text("README.md").split(separator: "\n", omittingEmptySubsequences: false)
@@ -32,8 +35,8 @@ import Testing
     return parts.filter { $0.wholeMatch(of: isPath) != nil }.map(String.init)
   }
 
-  /// `netsplit help commands` prints every verb that stands in a list of subcommands, with its abstract.
-  @Test func everyVerbIsExplainedInTheReadmeOrInHelp() throws {
+  /// `netsplit help commands` prints every registered subcommand with its abstract.
+  @Test func everySubcommandIsExplainedInTheReadmeOrInHelp() throws {
     let files = try SourceTree.files(in: "Sources/netsplit")
     let text = files.flatMap(\.lines).joined(separator: "\n")
     let listed = Set(
@@ -41,12 +44,13 @@ import Testing
         list.output.1.matches(of: #/(\w+)\.self/#).map { String($0.output.1) }
       })
     let readme = try SourceTree.text("README.md").split(separator: "\n").filter { $0.contains("netsplit") }
-    let verbs = text.matches(
+    let subcommands = text.matches(
       of: #/struct (\w+): ParsableCommand \{\s*static let configuration = CommandConfiguration\(([^{}]*)/#)
-    #expect(verbs.count >= 20)
-    for verb in verbs where verb.output.1 != "Netsplit" {
-      let name = try #require(verb.output.2.firstMatch(of: #/commandName: "([a-z-]+)"/#)?.output.1)
-      let isHelped = listed.contains(String(verb.output.1)) && verb.output.2.contains("abstract: \"")
+    #expect(subcommands.count >= 20)
+    for subcommand in subcommands where subcommand.output.1 != "Netsplit" {
+      let name = try #require(subcommand.output.2.firstMatch(of: #/commandName: "([a-z-]+)"/#)?.output.1)
+      let isHelped =
+        listed.contains(String(subcommand.output.1)) && subcommand.output.2.contains("abstract: \"")
       let isNamed = readme.contains { $0.split { !$0.isLetter && $0 != "-" }.contains(name) }
       #expect(isHelped || isNamed, "neither README nor `netsplit help commands` explains \(name)")
     }

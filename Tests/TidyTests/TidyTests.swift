@@ -60,6 +60,17 @@ import Testing
     }
   }
 
+  @Test func `the manifest doesn't depend on the environment`() throws {
+    #expect(try !SourceTree.text("Package.swift").contains("environment"))
+  }
+
+  @Test func `only the benchmarks and tests link the workloads`() throws {
+    let users = try ManifestTarget.all().filter {
+      $0.path.hasPrefix("Sources/") && $0.dependencies.contains("Workloads")
+    }
+    #expect(users.map(\.name) == ["netsplit-bench"])
+  }
+
   @Test func allFilesBelongToATargetOfTheManifest() throws {
     let paths = try ManifestTarget.all().map { $0.path + "/" }
     for file in try SourceTree.swift() where !paths.contains(where: file.path.hasPrefix) {

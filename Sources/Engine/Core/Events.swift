@@ -1,7 +1,7 @@
 /// The event loop. It executes the events in their total order: by time, then by the order of scheduling.
 ///
 /// `@inline(never)` keeps rare work out of the frequent path, and the core out of the code of each system.
-/// Together with the short paths for arrivals and buffers, it makes `bench W1` about a third faster.
+/// Together with the short paths for arrivals and buffers, it makes benchmark W1 about a third faster.
 extension Core {
   /// Nothing happens any more in a run that has grown too large.
   var nextEventTime: Instant? {

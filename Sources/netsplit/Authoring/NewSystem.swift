@@ -70,7 +70,7 @@ struct SystemCopy {
       "swift run netsplit chaos \(name) --set check=off --seeds 0...9",
       "swift run netsplit author \(lessonPath)",
       "swift run netsplit prove \(lessonPath) --seeds 0...9",
-      "Tests/run Systems \(type)",
+      "NETSPLIT_LONG=1 swift test --filter \(type)Tests",
     ]
   }
 

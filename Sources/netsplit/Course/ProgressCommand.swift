@@ -114,7 +114,7 @@ private func count(_ number: Int, _ word: String) -> String { "\(number) \(word)
 extension PersonalFiles {
   /// The store of the user who runs the program.
   ///
-  /// - Throws: the error that ends the verb when the environment names no place for it.
+  /// - Throws: An exit code if the environment doesn't say where the files go.
   static var current: PersonalFiles {
     get throws {
       let files = PersonalFiles(environment: ProcessInfo.processInfo.environment)
@@ -129,7 +129,7 @@ extension PersonalFiles {
 extension ProgressFile {
   /// Reads a progress file.
   ///
-  /// - Throws: the error that ends the verb, after its message is printed.
+  /// - Throws: the error that ends the subcommand, after its message is printed.
   static func read(_ path: String) throws -> Lessons.Progress {
     do {
       return try progress(in: path)
@@ -139,11 +139,11 @@ extension ProgressFile {
     } catch { throw ExitStatus.badInput.error(at: "\(error)") }
   }
 
-  /// Reads the progress so far. It fails when the file cannot be read, so that the verb does not
+  /// Reads the progress so far. It fails when the file cannot be read, so that the subcommand does not
   /// change the file.
-  func read(strictlyFor verb: String) throws -> Lessons.Progress {
+  func read(strictlyFor action: String) throws -> Lessons.Progress {
     guard exists else {
-      throw ExitStatus.cannotOpen.error("there is no progress to \(verb) yet (\(shownPath(path)))")
+      throw ExitStatus.cannotOpen.error("there is no progress to \(action) yet (\(shownPath(path)))")
     }
     do {
       try TextFile.requireRegularFile(path)

@@ -3,7 +3,7 @@ import ArgumentParser
 import Console
 import Engine
 
-/// `netsplit help commands`: the verbs of the program, the commands of a run, and the exit statuses.
+/// `netsplit help commands`: the subcommands of the program, the commands of a run, and the exit statuses.
 enum CommandsHelp {
   static var page: HelpPage {
     var page = HelpPage("Commands")
@@ -12,7 +12,7 @@ enum CommandsHelp {
       Run one of these with `netsplit SUBCOMMAND`. `netsplit help SUBCOMMAND` lists its arguments and \
       options.
       """)
-    page.list(verbs(of: Netsplit.self))
+    page.list(subcommands(of: Netsplit.self))
     runs(&page)
     chaos(&page)
     prompt(&page)
@@ -22,12 +22,15 @@ enum CommandsHelp {
     return page
   }
 
-  /// All verbs below a command with their abstracts, including the verbs below them.
-  private static func verbs(of command: any ParsableCommand.Type, prefix: String = "") -> [(String, String)] {
-    command.configuration.subcommands.flatMap { verb -> [(String, String)] in
-      let about = verb.configuration
-      let name = prefix + (about.commandName ?? "")
-      return about.shouldDisplay ? [(name, about.abstract)] + verbs(of: verb, prefix: name + " ") : []
+  /// The names and abstracts of a command's subcommands, including nested ones.
+  private static func subcommands(
+    of command: any ParsableCommand.Type, prefix: String = ""
+  ) -> [(String, String)] {
+    command.configuration.subcommands.flatMap { subcommand -> [(String, String)] in
+      let configuration = subcommand.configuration
+      guard configuration.shouldDisplay else { return [] }
+      let name = prefix + (configuration.commandName ?? "")
+      return [(name, configuration.abstract)] + subcommands(of: subcommand, prefix: name + " ")
     }
   }
 

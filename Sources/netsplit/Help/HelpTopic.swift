@@ -2,7 +2,7 @@ import Console
 import Engine
 import Lessons
 
-/// The topics of `netsplit help` besides the verbs. Their texts are made from the tables that
+/// The topics of `netsplit help` besides the subcommands. Their texts are made from the tables that
 /// the program uses.
 enum HelpTopic: String, CaseIterable {
   case keys, commands, histories, files, terminals, lesson
@@ -11,15 +11,15 @@ enum HelpTopic: String, CaseIterable {
 
   /// The topic that the arguments ask for, as in `netsplit help keys`; nil when they ask for something else.
   ///
-  /// - Throws: the error for wrong usage, when the word is neither a topic nor one of the verbs.
-  static func asked(for arguments: [String], verbs: [String]) throws -> HelpTopic? {
+  /// - Throws: the error for wrong usage, when the word is neither a topic nor one of the subcommands.
+  static func asked(for arguments: [String], subcommands: [String]) throws -> HelpTopic? {
     guard arguments.count == 2, arguments[0] == "help", !arguments[1].hasPrefix("-") else { return nil }
     let word = arguments[1]
     if let topic = HelpTopic(rawValue: word) { return topic }
-    guard !verbs.contains(word) else { return nil }
+    guard !subcommands.contains(word) else { return nil }
     throw ExitStatus.usage.error(
-      "no help on \(quotedForMessage(word))\(didYouMean(word, among: names + verbs)) "
-        + "(topics: \(names.joined(separator: ", ")); verbs: `netsplit help` lists them)")
+      "no help on \(quotedForMessage(word))\(didYouMean(word, among: names + subcommands)) "
+        + "(topics: \(names.joined(separator: ", ")); subcommands: `netsplit help` lists them)")
   }
 
   var text: String {

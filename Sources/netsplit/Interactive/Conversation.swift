@@ -23,7 +23,7 @@ struct Conversation {
   /// Reads and answers lines until the learner leaves, the input ends, or a signal arrives. The progress is
   /// kept in all three cases.
   ///
-  /// - Throws: the error that ends the verb when something of it cannot be written.
+  /// - Throws: An exit code if something can't be written.
   func run() throws {
     var lesson = self.lesson
     let stop = StopSignal()

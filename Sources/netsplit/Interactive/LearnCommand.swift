@@ -9,7 +9,7 @@ import Lessons
 import Systems
 import TUI
 
-/// The options of all verbs that open a screen.
+/// The options of all subcommands that open a screen.
 struct ScreenOptions: ParsableArguments {
   @Option(help: "braille, plain or ascii; detected from the locale and terminal by default.")
   var glyphs: String?
@@ -29,7 +29,7 @@ struct ScreenOptions: ParsableArguments {
   /// Opens the screen, runs the program that `open` has prepared, and restores the terminal.
   ///
   /// - Parameter narrate: runs the program without a screen when none can be opened, and gets the reason. If
-  ///   it is nil, the verb fails instead.
+  ///   it is nil, the subcommand fails instead.
   func run(
     _ open: (inout App) throws -> Void, orElse narrate: ((App, OpenFailure) throws -> Void)? = nil
   ) throws {
@@ -82,7 +82,7 @@ extension ScreenOptions {
   }
 }
 
-/// Opens the course. It is the default when no verb is given.
+/// Opens the course. It is the default when no subcommand is given.
 struct CourseCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "course", abstract: "Open the course: lessons, systems, recordings (the default).")

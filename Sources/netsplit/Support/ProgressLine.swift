@@ -1,7 +1,7 @@
 import Console
 import Glibc
 
-/// Shows the progress of a long verb on standard error. On a terminal it updates one line. Elsewhere it
+/// Shows a subcommand's progress on standard error. On a terminal it updates one line. Elsewhere it
 /// prints a new line every 10 s.
 struct ProgressLine {
   private let name: String

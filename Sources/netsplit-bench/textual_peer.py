@@ -1,9 +1,10 @@
-"""The content of `netsplit bench screen` as a Textual program: what a frame of it costs.
+"""Draws the same content as `netsplit-bench screen` with Textual, and measures the cost of a frame.
 
-Five nodes as cards, their links, thirty messages that move with their labels in every frame; cards ten times
-a second; inspector, events, history and timeline five times. First frames follow each other as soon as one is
-painted, then thirty come a second. Prints cpu_ms_per_frame=N and live_cpu_ms_per_frame=N of this process.
-Run by `netsplit bench screen --peer "python Tests/bench/textual_peer.py"`, on a terminal of 120x36.
+It shows five nodes as cards, their links, and thirty labeled messages that move in every frame. Cards update
+ten times a second, and the other panels five times. Frames are drawn back to back at first, then at thirty per
+second. At the end it prints cpu_ms_per_frame=N and live_cpu_ms_per_frame=N.
+
+Usage: netsplit-bench screen --peer "python Sources/netsplit-bench/textual_peer.py"
 """
 
 import math
@@ -11,7 +12,7 @@ import os
 import sys
 import time
 
-os.environ["TEXTUAL_FPS"] = "1000"  # its own limit of 60 would make the first part wait
+os.environ["TEXTUAL_FPS"] = "1000"  # the default of 60 would throttle the back-to-back frames
 
 from rich.segment import Segment
 from rich.style import Style

@@ -1,4 +1,5 @@
 import App
+import ArgumentParser
 import CTerminal
 import Console
 import Curses
@@ -11,12 +12,19 @@ import Sessions
 import Systems
 import TUI
 
-/// Measures the cost of the screen on a pseudo-terminal of 120x36: five nodes with thirty messages in flight.
-struct ScreenBench {
-  /// How long the program plays.
-  let length: Duration
-  /// A command that draws the same content, and at its end prints the cost of its frames.
-  let peer: String?
+/// Plays five nodes with thirty messages in flight on a 120x36 pseudo-terminal.
+struct ScreenBenchmark: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "screen", abstract: "Measure frame cost, key latency and startup time.")
+
+  @Option(name: .customLong("seconds"), help: "How many seconds to play.") var length = 10
+  @Option(
+    help: """
+      A shell command to compare with. It must draw the same content, then print cpu_ms_per_frame=N and \
+      live_cpu_ms_per_frame=N.
+      """)
+  var peer: String?
+
   private static let size = Size(120, 36)
   private static let keys = 400
 
@@ -25,10 +33,13 @@ struct ScreenBench {
     try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let report = folder + "/report"
-    let firsts = try (0..<9).map { _ in try firstFrame(folder) }
+    guard FileManager.default.isExecutableFile(atPath: netsplit) else {
+      throw ExitStatus.cannotOpen.error("\(shownPath(netsplit)) is missing; run `swift build -c release`")
+    }
+    let startupTimes = try (0..<9).map { _ in try firstFrame(folder) }
     var screen = try BenchTerminal(
-      program, ["bench", "screen", "--report", report], size: Self.size, state: folder)
-    screen.read(for: length)
+      program, ["screen-child", report], size: Self.size, state: folder)
+    screen.read(for: .seconds(max(1, length)))
     // Pause the run, so that only the keys change the picture.
     screen.type(" ")
     screen.read(for: .milliseconds(300))
@@ -39,18 +50,18 @@ struct ScreenBench {
     screen.type("\u{3}")
     screen.waitForEnd()
     guard let measured = try? String(contentsOfFile: report, encoding: .utf8) else {
-      throw ExitStatus.internalError.error("bench screen: the program on the terminal has left no report")
+      throw ExitStatus.internalError.error("the child process didn't write a report")
     }
     func text(_ span: Duration) -> String { decimals(3, of: seconds(span) * 1_000) }
     print(measured.filter { !$0.isNewline }, terminator: " ")
     print("key_ms_p50=\(text(latencies[Self.keys / 2]))", terminator: " ")
     print("key_ms_p99=\(text(latencies[Self.keys * 99 / 100]))", terminator: " ")
-    print("first_frame_ms=\(text(median(firsts))) still_cpu_ms_per_s=\(text(still))", terminator: "")
+    print("first_frame_ms=\(text(median(startupTimes))) still_cpu_ms_per_s=\(text(still))", terminator: "")
     print(try peer.map { try comparison($0, measured) } ?? "")
   }
 
-  /// The costs of the peer as text, and their ratio to ours: first for frames without a pause, then for
-  /// thirty frames a second.
+  /// Runs the peer and formats its frame costs and their ratios to ours, both back to back and at thirty
+  /// frames per second.
   private func comparison(_ peer: String, _ measured: String) throws -> String {
     var screen = try BenchTerminal(
       "/bin/sh", ["-c", peer], size: Self.size, state: FileManager.default.temporaryDirectory.path)
@@ -60,9 +71,10 @@ struct ScreenBench {
       return word.flatMap { Double($0.dropFirst(name.count)) }
     }
     return try [("", "cpu_ms_per_frame="), ("live_", "live_cpu_ms_per_frame=")].map { way, name in
-      guard let theirs = figure(name, in: screen.lastWords), let ours = figure(name, in: measured) else {
+      guard let theirs = figure(name, in: screen.outputTail), let ours = figure(name, in: measured) else {
         throw ExitStatus.badInput.error(
-          "--peer \(peer): expected \(name)N at its end, found \(quotedForMessage(screen.lastWords))")
+          "--peer \(peer): expected \(name)N at the end of its output, "
+            + "found \(quotedForMessage(screen.outputTail))")
       }
       return " peer_\(name)\(decimals(3, of: theirs))"
         + " \(way)times_less=\(decimals(1, of: theirs / ours))"
@@ -71,13 +83,18 @@ struct ScreenBench {
 
   private var program: String { "/proc/self/exe" }
 
-  /// The time from the start of the program to its first frame.
+  /// The `netsplit` executable from the same build.
+  private var netsplit: String {
+    URL(filePath: program).resolvingSymlinksInPath().deletingLastPathComponent().path + "/netsplit"
+  }
+
+  /// The time from launching netsplit to its first frame.
   private func firstFrame(_ folder: String) throws -> Duration {
     let clock = ContinuousClock()
     let start = clock.now
     var screen = try BenchTerminal(
-      program, ["learn", "what-is-a-distributed-system"], size: Self.size, state: folder)
-    // The frame comes in one piece. The queries that the program sends before it are shorter than this.
+      netsplit, ["learn", "what-is-a-distributed-system"], size: Self.size, state: folder)
+    // The frame arrives in one write, and the terminal queries before it are shorter than this.
     screen.read(atLeast: 1_500)
     let time = clock.now - start
     screen.type("\u{3}")
@@ -86,9 +103,11 @@ struct ScreenBench {
   }
 }
 
-/// The program that `ScreenBench` measures. At its end it writes its own figures to the file `report`.
-struct ScreenBenchProgram {
-  let report: String
+/// The process that `ScreenBenchmark` launches on its pseudo-terminal.
+struct ScreenBenchmarkChild: ParsableCommand {
+  static let configuration = CommandConfiguration(commandName: "screen-child", shouldDisplay: false)
+
+  @Argument(help: "The file to write the measurements to.") var report: String
 
   func run() throws {
     let environment = ProcessInfo.processInfo.environment
@@ -186,13 +205,13 @@ func processTime(_ clock: clockid_t = CLOCK_PROCESS_CPUTIME_ID) -> Duration {
   return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
 }
 
-/// A program on a pseudo-terminal. This end reads all output at once, and answers like an xterm.
+/// A program on a pseudo-terminal. This end drains its output and answers queries as xterm would.
 private struct BenchTerminal {
   private let descriptor: Int32
   private let process: pid_t
   private var received = 0
   /// The end of the program's last output.
-  private(set) var lastWords = ""
+  private(set) var outputTail = ""
 
   init(_ path: String, _ arguments: [String], size: Size, state: String) throws {
     var child: pid_t = 0
@@ -205,12 +224,12 @@ private struct BenchTerminal {
     descriptor = ct_pty_spawn(path, &argv, &envp, Int32(size.width), Int32(size.height), &child)
     for text in argv + envp { free(text) }
     process = child
-    guard descriptor >= 0 else { throw ExitStatus.cannotOpen.error("bench screen: no terminal to draw on") }
+    guard descriptor >= 0 else { throw ExitStatus.cannotOpen.error("can't open a pseudo-terminal") }
   }
 
   func type(_ text: String) { _ = write(descriptor, text, text.utf8.count) }
 
-  /// The time from a key to the first bytes that it changes.
+  /// The time from a key press to the first output it causes.
   mutating func latency(of key: String) -> Duration {
     let clock = ContinuousClock()
     let start = clock.now
@@ -239,8 +258,8 @@ private struct BenchTerminal {
     guard count > 0 else { return false }
     let piece = buffer[..<count]
     received += count
-    lastWords = String(String(decoding: piece, as: UTF8.self).suffix(160))
-    // Programs query the type of the terminal before they draw. Without an answer they would wait for it.
+    outputTail = String(String(decoding: piece, as: UTF8.self).suffix(160))
+    // Programs ask for the terminal type before they draw, and would stall without an answer.
     if String(decoding: piece, as: UTF8.self).contains("\u{1B}[c") { type("\u{1B}[?62;22c") }
     return true
   }

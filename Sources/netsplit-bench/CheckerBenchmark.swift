@@ -1,24 +1,26 @@
 import HistoryAnalysis
 import Checkers
+import ArgumentParser
 import Console
 import Glibc
 import Sessions
 
-/// Measures how long the linearizability checker takes for etcd histories. With a peer, both
-/// programs run in turns.
-struct CheckerBench {
-  let files: [String]
-  let peer: String?
+/// Times the linearizability search alone, without parsing or explanations.
+struct CheckerBenchmark: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "checker", abstract: "Measure the linearizability checker on etcd histories.")
 
-  func run(runs: Int) throws {
-    guard !files.isEmpty else {
-      throw ExitStatus.usage.error("bench checker: expected the files of histories")
-    }
+  @Argument(help: "The histories to check.") var files: [String]
+  @Option(help: "A program to compare with. It's given the same files and must print total_us=N.")
+  var peer: String?
+  @OptionGroup var runs: RunsOption
+
+  func run() throws {
     let histories = try files.map(read)
     var ours: [Int] = []
     var theirs: [Int] = []
     _ = try measure(histories)
-    for _ in 0..<runs {
+    for _ in 0..<runs.count {
       ours.append(try measure(histories).microseconds)
       if let peer { theirs.append(try run(peer)) }
     }
@@ -51,15 +53,15 @@ struct CheckerBench {
     guard access(peer, X_OK) == 0,
       let output = popen((peer.contains("/") ? "" : "./") + words.joined(separator: " "), "r")
     else {
-      throw ExitStatus.cannotOpen.error("--peer \(shownPath(peer)): cannot be run")
+      throw ExitStatus.cannotOpen.error("--peer \(shownPath(peer)): can't be run")
     }
     defer { pclose(output) }
     var bytes: [UInt8] = []
     while let byte = UInt8(exactly: fgetc(output)) { bytes.append(byte) }
     let text = String(decoding: bytes, as: UTF8.self)
-    let figure = text.split(whereSeparator: \.isWhitespace).first { $0.hasPrefix("total_us=") }
-    guard let microseconds = figure.flatMap({ Int($0.dropFirst("total_us=".count)) }) else {
-      throw ExitStatus.badInput.error("--peer \(shownPath(peer)): expected total_us=N among what it prints")
+    let field = text.split(whereSeparator: \.isWhitespace).first { $0.hasPrefix("total_us=") }
+    guard let microseconds = field.flatMap({ Int($0.dropFirst("total_us=".count)) }) else {
+      throw ExitStatus.badInput.error("--peer \(shownPath(peer)): expected total_us=N in its output")
     }
     return microseconds
   }

@@ -1,0 +1,86 @@
+import App
+import ArgumentParser
+import Drawing
+import Engine
+import Lessons
+import Systems
+import TUI
+
+/// Times every key in every panel, and the commands that scan the whole run.
+struct KeyBenchmark: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "keys", abstract: "List the slowest key presses at the end of a run.")
+
+  @Option(name: .customLong("seconds"), help: "The length of the run, in simulated seconds.") var length = 10
+
+  private struct Timing {
+    let name: String
+    /// The CPU time to handle the key, which the app spends in the background.
+    let work: Duration
+    /// The CPU time to draw the next frame.
+    let frame: Duration
+  }
+  private static let size = Size(120, 36)
+  /// Actions that quit, suspend or repaint, which need a real terminal.
+  private static let skippedActions: [Action] = [.leaveAtOnce, .suspend, .repaint]
+  private static let lines = [
+    "find no such text", "why", "bookmark a", "replay a as b with set rule majority", "compare a b",
+    "seek start",
+    "seek end", "seek 30m", "view runs", "view charts", "filter text vote",
+  ]
+
+  func run() throws {
+    try Self.printSlowestKeys(afterSeconds: length)
+  }
+
+  static func printSlowestKeys(afterSeconds length: Int) throws {
+    var app = App(
+      files: PersonalFiles(environment: [:]), shelf: LessonShelf(.current(folder: nil), systems: .netsplit),
+      theme: Theme())
+    app.see(Self.size)
+    try app.open(system: "heartbeat-failover")
+    Self.type("seek \(length)s", into: &app)
+    while app.isWorking { app.work() }
+    var all: [Timing] = []
+    for panel in PanelID.allCases where !PanelID.bars.contains(panel) {
+      var focused = app
+      Self.type("view \(panel.rawValue)", into: &focused)
+      Self.type("focus \(panel.rawValue)", into: &focused)
+      for row in CommandTable.rows where row.panel == nil || row.panel == panel {
+        guard let key = row.keys.first, !Self.skippedActions.contains(row.action) else { continue }
+        all.append(Self.measure("\(panel.rawValue) \(key)", focused) { _ = $0.update(key) })
+      }
+    }
+    var prompted = app
+    for line in Self.lines {
+      all.append(Self.measure(":\(line)", prompted) { Self.type(line, into: &$0) })
+      Self.type(line, into: &prompted)
+    }
+    func text(_ time: Duration) -> String { decimals(1, of: seconds(time) * 1_000) }
+    print("keys=\(all.count) slowest, in ms of background CPU time:")
+    for key in Self.slowest(all, by: \.work).prefix(12) { print("  \(text(key.work))  \(key.name)") }
+    print("slowest frames, in ms:")
+    for key in Self.slowest(all, by: \.frame).prefix(4) { print("  \(text(key.frame))  \(key.name)") }
+  }
+  /// Sorts slowest first, keeping only the slowest panel for each key.
+  private static func slowest(_ all: [Timing], by time: KeyPath<Timing, Duration>) -> [Timing] {
+    var seen: Set<Substring> = []
+    return all.sorted { $0[keyPath: time] > $1[keyPath: time] }.filter { timing in
+      let key = timing.name.hasPrefix(":") ? timing.name[...] : timing.name.split(separator: " ")[1]
+      return seen.insert(key).inserted
+    }
+  }
+
+  private static func type(_ line: String, into app: inout App) {
+    for key in [.character(":")] + line.unicodeScalars.map(Key.character) + [.enter] { _ = app.update(key) }
+  }
+
+  private static func measure(_ name: String, _ app: App, _ act: (inout App) -> Void) -> Timing {
+    var app = app
+    let start = processTime()
+    act(&app)
+    let worked = processTime()
+    _ = app.frame(size)
+    return Timing(name: name, work: worked - start, frame: processTime() - worked)
+  }
+}

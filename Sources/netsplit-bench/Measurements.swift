@@ -1,0 +1,24 @@
+import Glibc
+
+func seconds(_ time: Duration) -> Double {
+  time / .seconds(1)
+}
+
+/// Formats a number with the given number of decimal places.
+func decimals(_ digits: Int, of number: Double) -> String {
+  guard number.magnitude < 1e12 else { return "\(number)" }
+  let scale = (0..<digits).reduce(1) { scale, _ in scale * 10 }
+  let scaled = Int((number.magnitude * Double(scale)).rounded())
+  return "\(number < 0 ? "-" : "")\(scaled / scale).\(String(scaled % scale + scale).dropFirst())"
+}
+
+func median<Number: Comparable>(_ numbers: some Collection<Number>) -> Number {
+  numbers.sorted()[numbers.count / 2]
+}
+
+/// The peak resident memory of this process so far.
+func peakResidentMegabytes() -> Int {
+  var usage = rusage()
+  getrusage(__rusage_who_t(RUSAGE_SELF.rawValue), &usage)
+  return usage.ru_maxrss / 1_024
+}
