@@ -15,8 +15,6 @@ struct Gossip: System {
   struct Member: WorkloadNode {
     enum Message: NamedKinds {
       case rumor(Int)
-      static var kinds: [String] { ["rumor"] }
-      var kind: Int { 0 }
     }
     enum Timer: String, CaseIterable, NamedKinds { case round }
     let count: Int

@@ -32,8 +32,6 @@ struct RaftShaped: System {
 struct GroupMember: WorkloadNode {
   enum Message: NamedKinds {
     case heartbeat, answer
-    static var kinds: [String] { ["heartbeat", "answer"] }
-    var kind: Int { self == .heartbeat ? 0 : 1 }
   }
   enum Timer: String, CaseIterable, NamedKinds { case heartbeat, election }
   let leader: NodeID

@@ -15,8 +15,6 @@ struct PingPong: System {
   struct Player: WorkloadNode {
     enum Message: NamedKinds {
       case ball(Int)
-      static var kinds: [String] { ["ball"] }
-      var kind: Int { 0 }
     }
     enum Timer: String, CaseIterable, NamedKinds { case none }
     let partner: NodeID

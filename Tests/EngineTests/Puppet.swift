@@ -61,14 +61,6 @@ struct Puppet: System {
   struct Doll: Node {
     enum Message: NamedKinds {
       case a(Int), b(Int), echo
-      static let kinds = ["a", "b", "echo"]
-      var kind: Int {
-        switch self {
-        case .a: 0
-        case .b: 1
-        case .echo: 2
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case tick, tock }
     let nodes: [NodeID]

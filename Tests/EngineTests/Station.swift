@@ -26,14 +26,10 @@ struct Station: System {
   struct Place: Node {
     enum Message: NamedKinds {
       case job(Int)
-      static let kinds = ["job"]
-      var kind: Int { 0 }
     }
     enum Timer: Hashable, NamedKinds {
       case next
       case done(server: Int)
-      static let kinds = ["next", "done"]
-      var kind: Int { self == .next ? 0 : 1 }
     }
     typealias Request = Never
 

@@ -130,14 +130,29 @@ import Testing
     }
   }
 
-  @Test func everySystemNamesItsSourceAndWhatItLeavesOut() throws {
+  @Test func systemsAreGroupedByChapter() throws {
+    let chapters = try SourceTree.files(in: "lessons", ending: ".lesson.md").map { lesson in
+      String(lesson.path.split(separator: "/")[1]).filter(\.isLetter)
+    }
+    let allowed = Set(chapters + ["shared"])
+    for root in ["Sources/Systems", "Tests/SystemsTests"] {
+      for file in try SourceTree.files(in: root) {
+        let folders = file.path.split(separator: "/").dropFirst(2).dropLast()
+        // `netsplit new system` puts its files at the top level.
+        guard let folder = folders.first else { continue }
+        #expect(allowed.contains(folder.lowercased()), "\(file.path)")
+      }
+    }
+  }
+
+  @Test func systemsDoNotRepeatTheirDescriptionInComments() throws {
     let systems = try SourceTree.files(in: "Sources/Systems").filter { file in
       file.code.contains { $0.contains(#/struct \w+: System\b/#) }
     }
     #expect(systems.count >= 3)
     for file in systems {
-      #expect(file.lines.contains { $0.hasPrefix("/// Source: ") }, "\(file.path)")
-      #expect(file.lines.contains { $0.hasPrefix("/// Left out: ") }, "\(file.path)")
+      #expect(!file.lines.contains { $0.hasPrefix("/// Source: ") }, "\(file.path)")
+      #expect(!file.lines.contains { $0.hasPrefix("/// Left out: ") }, "\(file.path)")
     }
   }
 

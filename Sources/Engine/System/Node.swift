@@ -37,19 +37,6 @@ extension Node {
   public mutating func keepMeasures(of last: Self) {}
 }
 
-/// A type of messages or timers whose kinds have names, which the screen, commands and lessons use.
-public protocol NamedKinds: Sendable {
-  /// The names of the enum's cases, in the order of `kind`. A test compares them with the enum.
-  static var kinds: [String] { get }
-  /// The index of this value's case in `kinds`.
-  var kind: Int { get }
-}
-
-extension NamedKinds where Self: RawRepresentable<String> & CaseIterable & Equatable {
-  public static var kinds: [String] { allCases.map(\.rawValue) }
-  public var kind: Int { Array(Self.allCases).firstIndex(of: self) ?? 0 }
-}
-
 /// A client's request, parsed from the words of the command `op`. It also says how the history counts it.
 public protocol ClientRequest: Sendable {
   static var usages: [Usage] { get }

@@ -9,10 +9,10 @@ import Engine
 /// log that is at least as new as its own, by (epoch of the last primary it followed, length). The log also
 /// tells the primary which requests it has carried out. With `dedupe off` it does not look, so a request that
 /// the network doubles is written twice.
-/// Source: Oki & Liskov, Viewstamped Replication, PODC 1988, and Liskov & Cowling, VR Revisited, 2012, for
-/// `majority`; there the newest log among a majority is chosen. To refuse a vote to an older log is Raft's
-/// rule (Ongaro & Ousterhout, 2014, 5.4.1). `alone` is what failover scripts for two nodes do.
-/// Left out: Raft's log rules. A new primary sends its whole log.
+///
+/// `majority` follows Viewstamped Replication, which picks the newest log among a majority. Refusing to vote
+/// for an older log is Raft's rule instead (Ongaro & Ousterhout, 2014, §5.4.1). `alone` is what two-node
+/// failover scripts do.
 struct HeartbeatFailover: System {
   enum Rule: String, CaseIterable, Sendable { case alone, majority }
   var rule = Rule.alone
@@ -106,17 +106,6 @@ struct HeartbeatFailover: System {
       case ack(epoch: Int, count: Int, round: Int)
       case requestVote(epoch: Int, logEpoch: Int, count: Int)
       case vote(epoch: Int)
-      static var kinds: [String] { ["heartbeat", "replicate", "syncLog", "ack", "requestVote", "vote"] }
-      var kind: Int {
-        switch self {
-        case .heartbeat: 0
-        case .replicate: 1
-        case .syncLog: 2
-        case .ack: 3
-        case .requestVote: 4
-        case .vote: 5
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case heartbeat, promote }
     struct Disk: Sendable {

@@ -11,10 +11,8 @@ import Engine
 /// only writes: one that arrives between the next holder's read and write is accepted, and then lost.
 /// With `fencing off`, it takes everything: the classic bug.
 ///
-/// Source: Gray & Cheriton, Leases, SOSP 1989: the worker counts its lease from the moment at which it asked,
-/// and a lock service that was down waits for a whole lease. Burrows, The Chubby Lock Service, OSDI 2006,
-/// 2.4: sequencers, which are these tokens. Kleppmann, How to do distributed locking, 2016: the pause.
-/// Left out: copies of the lock service and of storage, and a lease that its holder makes longer.
+/// As in Gray & Cheriton, a worker counts its lease from the moment it asked, and a lock service that was
+/// down waits out a whole lease. The tokens are Chubby's sequencers (§2.4).
 struct LeaseLock: System {
   enum Fencing: String, CaseIterable, Sendable { case off, writes, all }
   var fencing = Fencing.all
@@ -135,21 +133,6 @@ extension LeaseLock {
       case written(token: Int)
       /// Storage has seen a larger token than this one.
       case stale(token: Int)
-      static var kinds: [String] {
-        ["acquire", "grant", "release", "fetch", "lines", "write", "written", "stale"]
-      }
-      var kind: Int {
-        switch self {
-        case .acquire: 0
-        case .grant: 1
-        case .release: 2
-        case .fetch: 3
-        case .lines: 4
-        case .write: 5
-        case .written: 6
-        case .stale: 7
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case edit, save, retry, lease }
     enum Step: String, CaseIterable, Sendable { case idle, acquiring, reading, editing, saving, writing }

@@ -6,9 +6,8 @@ import Engine
 /// a write when it has applied it. It answers a read when a majority has confirmed that it still leads. Each
 /// rule that is on by default can be turned off, which breaks one of the guarantees. PreVote and CheckQuorum
 /// are off by default, as in the paper. They keep the cluster available when links fail in one direction.
-/// Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014;
-/// sessions and reads as in Ongaro, "Consensus: Bridging Theory and Practice", Stanford 2014, 6.3 and 6.4.
-/// Left out: changes of membership, snapshots, and sessions that end.
+///
+/// Sessions and reads follow §6.3 and §6.4 of Ongaro's dissertation.
 struct Raft: System {
   enum Reads: String, CaseIterable, Sendable { case confirmed, local }
   var rules = RaftRules()

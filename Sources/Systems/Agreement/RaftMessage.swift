@@ -14,21 +14,6 @@ enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKinds {
   case preVote(term: Int, lastLog: LogPosition)
   /// `term` is the proposed term if the pre-vote is granted, and the sender's current term if it isn't.
   case preVoteReply(term: Int, granted: Bool)
-
-  static var kinds: [String] {
-    ["requestVote", "voteReply", "appendEntries", "appendReply", "forward", "preVote", "preVoteReply"]
-  }
-  var kind: Int {
-    switch self {
-    case .requestVote: 0
-    case .voteReply: 1
-    case .appendEntries: 2
-    case .appendReply: 3
-    case .forward: 4
-    case .preVote: 5
-    case .preVoteReply: 6
-    }
-  }
   /// The sender's current term, if the message carries it.
   var term: Int? {
     switch self {

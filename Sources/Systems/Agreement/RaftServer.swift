@@ -6,7 +6,6 @@ import Engine
 /// The node around a server hands it messages and timers, and applies what `nextCommitted` returns.
 /// Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014.
 /// PreVote and CheckQuorum follow sections 9.6, 6.2 and 4.2.3 of Ongaro's dissertation (Stanford, 2014).
-/// Left out: changes of membership (§6) and snapshots (§7).
 struct RaftServer<Host: RaftHost>: Sendable {
   typealias Message = RaftMessage<Host.Command>
   enum Role: String, Sendable { case follower, precandidate, candidate, leader }

@@ -9,9 +9,8 @@ import Engine
 /// may propose its own. When too many refuse, it begins a higher ballot, at once or after a random time.
 /// With `adopt off`, a proposer always proposes its own value. With `persists accepted`, an acceptor forgets
 /// its promise in a crash; with `persists nothing`, also what it has accepted. These are the classic bugs.
-/// Source: Lamport, "The Part-Time Parliament", TOCS 1998; the rules P1a and P2c and the two phases are those
-/// of "Paxos Made Simple", 2001, sections 2.2 and 2.5.
-/// Left out: learners as nodes of their own, and a second decision after the first.
+///
+/// The two phases and the rules P1a and P2c are from §2.2 and §2.5 of "Paxos Made Simple".
 struct Synod: System {
   /// What is on the disk of an acceptor after a crash.
   enum Memory: String, CaseIterable, Sendable { case all, accepted, nothing }
@@ -128,16 +127,6 @@ struct Synod: System {
       case accepted(Proposal)
       /// The acceptor has promised a higher ballot than the one it was asked about.
       case reject(ballot: Int, promised: Int)
-      static var kinds: [String] { ["prepare", "promise", "accept", "accepted", "reject"] }
-      var kind: Int {
-        switch self {
-        case .prepare: 0
-        case .promise: 1
-        case .accept: 2
-        case .accepted: 3
-        case .reject: 4
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case retry, backoff }
     struct Disk: Sendable, Readable {

@@ -6,8 +6,6 @@ import Engine
 /// confirms it, so that no lost message stops the ring. Each pass gives the token a new number, so that a
 /// station recognises a duplicate. With `check off` it accepts duplicates too, and one token becomes two (the
 /// classic bug).
-/// Source: Le Lann, Distributed Systems: Towards a Formal Approach, IFIP Congress 1977.
-/// Left out: a way around a station that stays down, and a new token for one that is lost with its disk.
 struct TokenRing: System {
   var hold = Duration.milliseconds(200)
   var check = true
@@ -62,8 +60,6 @@ struct TokenRing: System {
   struct Station: Node {
     enum Message: NamedKinds {
       case token(Int), taken(Int)
-      static var kinds: [String] { ["token", "taken"] }
-      var kind: Int { if case .token = self { 0 } else { 1 } }
     }
     enum Timer: String, CaseIterable, NamedKinds { case pass }
     enum State: String, Sendable { case waits, holds, passes }

@@ -19,11 +19,8 @@ import Engine
 /// With `mode naive`, nobody votes. One branch takes the money away, then the other one adds it. The
 /// coordinator keeps in memory only how far this is, so a crash between the two steps loses the money.
 ///
-/// Source: Gray, Notes on Data Base Operating Systems, 1978. The rules are those of Bernstein, Hadzilacos &
-/// Goodman, Concurrency Control and Recovery in Database Systems, 1987, sections 7.3 and 7.4. The group is
-/// that of Gray & Lamport, Consensus on Transaction Commit, TODS 31(1), 2006, section 4, with one decision
-/// instead of one for each vote. Sagas: Garcia-Molina & Salem, SIGMOD 1987.
-/// Left out: branches that ask each other in `mode two_phase`, and a group of other machines.
+/// The rules follow §7.3 and §7.4 of Bernstein et al. The group follows §4 of Gray & Lamport, but makes one
+/// decision instead of one per vote.
 struct TwoPhaseCommit: System {
   enum Mode: String, CaseIterable, Sendable {
     case naive

@@ -17,34 +17,9 @@ extension TwoPhaseCommit {
       /// Group: the highest ballot that the member has heard of, and what it has accepted last.
       case promise(Transfer, ballot: Int, accepted: Proposal?)
       case accept(Proposal), accepted(Proposal)
-      static var kinds: [String] {
-        [
-          "prepare", "yes", "no", "commit", "abort", "getDecision", "apply", "undo", "undone",
-          "nextBallot", "promise", "accept", "accepted",
-        ]
-      }
-      var kind: Int {
-        switch self {
-        case .prepare: 0
-        case .yes: 1
-        case .no: 2
-        case .commit: 3
-        case .abort: 4
-        case .getDecision: 5
-        case .apply: 6
-        case .undo: 7
-        case .undone: 8
-        case .nextBallot: 9
-        case .promise: 10
-        case .accept: 11
-        case .accepted: 12
-        }
-      }
     }
     enum Timer: Hashable, NamedKinds {
       case timeout(Transfer)
-      static var kinds: [String] { ["timeout"] }
-      var kind: Int { 0 }
     }
     struct Entry: Equatable, Sendable, CustomStringConvertible {
       let transfer: Transfer

@@ -11,12 +11,8 @@ import Engine
 /// A server that stood still may have lost its lock without noticing. So it looks at its lock before it does
 /// anything. With `check off` it does not (the classic mistake), and answers from its old memory.
 ///
-/// Source: Chang et al., Bigtable: A Distributed Storage System for Structured Data, OSDI 2006: 5.2 for the
-/// locks and the moves, 5.3 and 6 for the log. Burrows, The Chubby Lock Service, OSDI 2006: 2.4 for the
-/// token.
-/// Left out: the copies of the file system (see `GFS`), of the lock service and of the master, logs that are
-/// made shorter, tablets that are split, and the table by which clients find a tablet: a server that is
-/// asked for a row of another one asks the master.
+/// Locks and moves follow §5.2 of the Bigtable paper, the log §5.3 and §6, and the token §2.4 of the Chubby
+/// paper. Clients don't look up tablets: a server that is asked for another server's row asks the master.
 struct Bigtable: System {
   var check = true
   var lease = Duration.seconds(2)
@@ -124,26 +120,6 @@ extension Bigtable {
       case find(KeyValueRequest, CallID)
       case found(NodeID, KeyValueRequest, CallID)
       case forward(KeyValueRequest, CallID)
-      static let kinds = [
-        "renew", "renewed", "locks", "serve", "open", "opened", "log", "logged", "closed", "find", "found",
-        "forward",
-      ]
-      var kind: Int {
-        switch self {
-        case .renew: 0
-        case .renewed: 1
-        case .locks: 2
-        case .serve: 3
-        case .open: 4
-        case .opened: 5
-        case .log: 6
-        case .logged: 7
-        case .closed: 8
-        case .find: 9
-        case .found: 10
-        case .forward: 11
-        }
-      }
     }
     /// What the master, the lock service and the file system must not forget. A server of tablets has
     /// nothing.

@@ -10,8 +10,8 @@ import Engine
 /// mistake. Then a message that comes twice counts twice, and one that is lost is missing for ever.
 ///
 /// `lww-set` promises only that all replicas become equal: a clock decides which change is the last.
-/// Source: Shapiro, Preguiça, Baquero & Zawirski, SSS 2011; the types are in `ConvergentTypes`.
-/// Left out: forgetting what was removed, so that the state of the sets only grows.
+///
+/// The data types are in `ConvergentTypes.swift`.
 struct CRDT: System {
   enum DataType: String, CaseIterable, Sendable {
     case counter
@@ -181,8 +181,6 @@ extension CRDT {
     typealias Request = CRDT.Request
     enum Message: NamedKinds {
       case update(Update)
-      static var kinds: [String] { ["update"] }
-      var kind: Int { 0 }
     }
     /// A state on its way; with `type counter`, only the likes that are new.
     struct Update: Sendable, CustomStringConvertible {

@@ -14,10 +14,8 @@ import Engine
 /// With `handoff off`, only the homes count, and a side of a partition with too few of them takes no writes.
 /// With `context off`, a write says nothing of what it has read: it replaces nothing, and nothing can ever be
 /// removed (the classic mistake of a client).
-/// Source: DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007, sections 4.2 to
-/// 4.6.
-/// Left out: nodes that join or leave, gossip about them, and Merkle trees, with which homes compare all
-/// keys.
+///
+/// The model follows §4.2 to §4.6 of the Dynamo paper.
 struct Dynamo: System {
   var n = 3
   var r = 2

@@ -11,22 +11,11 @@ extension Dynamo {
       case put(key: String, [Version], home: NodeID?)
       /// The writes of a cart that the sender knows of now.
       case stored(key: String, KnownWrites, home: NodeID?)
-      static var kinds: [String] { ["get", "getReply", "put", "stored"] }
-      var kind: Int {
-        switch self {
-        case .get: 0
-        case .getReply: 1
-        case .put: 2
-        case .stored: 3
-        }
-      }
     }
     enum Timer: Hashable, NamedKinds {
       /// Some nodes have not answered the request with this number.
       case timeout(Int)
       case retry
-      static var kinds: [String] { ["timeout", "retry"] }
-      var kind: Int { if case .timeout = self { 0 } else { 1 } }
     }
     struct Cart: Sendable { let key: String, versions: [Version] }
     /// A cart that a home has not confirmed yet. It is a hint if another node wrote the cart, and this one

@@ -16,11 +16,9 @@ import Engine
 /// A flipped bit is found by its checksum when somebody reads the copy. With `checksum off`, it is read and
 /// copied as if it were right (the classic mistake).
 ///
-/// Source: Ghemawat, Gobioff & Leung, The Google File System, SOSP 2003: 3.1 and 3.2 for the lease, the
-/// order and the chain, 4.2 and 4.3 for the racks and the order of new copies, 4.5 for versions, 5.2 for
-/// checksums.
-/// Left out: copies of the master, files of more than one chunk, and apps that remember where a chunk is. An
-/// append carries all records of its chunk, so that a server that has missed some gets them.
+/// In the GFS paper, see §3.1 and §3.2 for leases, ordering and the chain, §4.2 and §4.3 for racks and
+/// re-replication, §4.5 for versions and §5.2 for checksums. Here, an append carries all the records of its
+/// chunk, so a server that missed some catches up.
 struct GFS: System {
   enum Placement: String, CaseIterable, Sendable { case any, racks }
   enum Repair: String, CaseIterable, Sendable { case number, fewest }

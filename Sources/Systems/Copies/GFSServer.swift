@@ -58,25 +58,6 @@ extension GFS {
       case store(Place, [Record], call: Int?)
       /// The whole chain has the record of this operation.
       case stored(call: Int)
-
-      static let kinds = [
-        "heartbeat", "lease", "lead", "discard", "find", "found", "fetch", "data", "add", "store", "stored",
-      ]
-      var kind: Int {
-        switch self {
-        case .heartbeat: 0
-        case .lease: 1
-        case .lead: 2
-        case .discard: 3
-        case .find: 4
-        case .found: 5
-        case .fetch: 6
-        case .data: 7
-        case .add: 8
-        case .store: 9
-        case .stored: 10
-        }
-      }
     }
     struct Disk: Sendable, Readable {
       private var copies: [Copy?] = chunks.map { _ in nil }

@@ -18,11 +18,8 @@ import Engine
 /// together`, the bank keeps the offset with what it books. Otherwise a consumer commits the offset at the
 /// controller, before or after the booking. A crash between the two leaves a payment out, or doubles it.
 ///
-/// Source: Kreps, Narkhede & Rao, Kafka: a Distributed Messaging System for Log Processing, NetDB 2011.
-/// In-sync replicas: Wang et al., Building a Replicated Logging System with Apache Kafka, VLDB 2015, and the
-/// Kafka Improvement Proposals 101 (truncation by epochs), 497 (changes of the in-sync replicas), 903 (broker
-/// epochs) and 966 (eligible leader replicas).
-/// Left out: copies of the controller, clients that find the leader themselves, and records that are deleted.
+/// Replication also follows KIP-101 (truncation by epoch), KIP-497 (changing the in-sync replicas), KIP-903
+/// (broker epochs) and KIP-966 (eligible leader replicas).
 struct Kafka: System {
   enum Acks: String, CaseIterable, Sendable { case zero, one, all }
   enum Commit: String, CaseIterable, Sendable { case before, after, together }

@@ -22,8 +22,6 @@ extension Kafka {
     enum Message: NamedKinds {
       /// A node runs, and has heard of so many changes.
       case heartbeat(change: Int)
-      /// A broker has restarted, and won't lead or fetch until the controller knows.
-      case register(incarnation: Int, isWiped: Bool)
       case metadata(Cluster)
       /// A leader wants other replicas to be in sync than those of this version.
       case alterISR(partition: Int, inSync: [NodeID], version: Int)
@@ -37,27 +35,8 @@ extension Kafka {
       case posted(partition: Int, offset: Int)
       case commit(partition: Int, offset: Int)
       case committed(partition: Int, offset: Int)
-
-      static let kinds = [
-        "heartbeat", "metadata", "alterISR", "forward", "fetch", "records", "truncate", "post", "posted",
-        "commit", "committed", "register",
-      ]
-      var kind: Int {
-        switch self {
-        case .heartbeat: 0
-        case .metadata: 1
-        case .alterISR: 2
-        case .forward: 3
-        case .fetch: 4
-        case .records: 5
-        case .truncate: 6
-        case .post: 7
-        case .posted: 8
-        case .commit: 9
-        case .committed: 10
-        case .register: 11
-        }
-      }
+      /// A broker has restarted, and won't lead or fetch until the controller knows.
+      case register(incarnation: Int, isWiped: Bool)
     }
     struct Disk: Sendable, Readable {
       /// What the controller has decided, as far as this node knows.

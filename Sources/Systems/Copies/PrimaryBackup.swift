@@ -9,10 +9,7 @@ import Engine
 /// alone, until the other node is back and holds the same log. Then it needs the other's copy again, and says
 /// so. A node that has not heard this refuses to be promoted, because it may lack writes.
 ///
-/// Source: Alsberg & Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976: an answer
-/// means that two hosts know of the request. Budhiraja, Marzullo, Schneider & Toueg, The Primary-Backup
-/// Approach, 1993.
-/// Left out: a takeover without an operator, and a second backup.
+/// As in Alsberg & Day, a response means that two hosts know about the request.
 struct PrimaryBackup: System {
   enum Mode: String, CaseIterable, Sendable { case async, sync }
   var mode = Mode.sync
@@ -128,15 +125,6 @@ extension PrimaryBackup {
       case ack(Int, epoch: Int, round: Int, paired: Bool)
       /// The primary answers only what the backup holds too, and asks whether it still follows.
       case check(epoch: Int, round: Int)
-      static var kinds: [String] { ["replicate", "log", "ack", "check"] }
-      var kind: Int {
-        switch self {
-        case .replicate: 0
-        case .log: 1
-        case .ack: 2
-        case .check: 3
-        }
-      }
       fileprivate var epoch: Int {
         switch self {
         case .replicate(_, _, let epoch), .log(_, let epoch, _), .ack(_, let epoch, _, _),

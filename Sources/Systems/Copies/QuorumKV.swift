@@ -15,9 +15,8 @@ import Engine
 /// leader too.
 ///
 /// A read stores nothing. So while a write is under way, one reader may see it, and a later one may not.
-/// Source: Gifford, Weighted Voting for Replicated Data, SOSP 1979, with one vote for each replica; DeCandia
-/// et al., Dynamo, SOSP 2007, 4.5, for the names N, R and W.
-/// Left out: read repair, the choice of another leader, and the order that a leader gives to the writes.
+///
+/// This is Gifford's weighted voting with one vote per replica. The names N, R and W are Dynamo's (§4.5).
 struct QuorumKV: System {
   enum Reads: String, CaseIterable, Sendable { case quorum, leader, any }
   var n = 3

@@ -13,9 +13,9 @@ import Engine
 ///
 /// A stamp is a number, one more than any that the writing replica knows of, and then the name of that
 /// replica. Both modes have the same stamps, so the mode can change during a run.
-/// Source: Attiya, Bar-Noy & Dolev, JACM 1995, for `majority`. There, one node writes. The first round of a
-/// write, which lets all of them write, is that of Lynch & Shvartsman, FTCS 1997.
-/// Left out: a client that asks a second replica to carry out the same write.
+///
+/// `majority` is the algorithm of Attiya, Bar-Noy & Dolev, which has a single writer. The first round of a
+/// write, which lets every node write, is from Lynch & Shvartsman.
 struct Register3: System {
   enum Mode: String, CaseIterable, Sendable { case majority, local }
   var mode = Mode.majority

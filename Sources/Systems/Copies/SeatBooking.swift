@@ -9,9 +9,6 @@ import Engine
 /// classic bug: somebody else may have claimed the seat in the meantime.
 /// With `mode per_region`, each server keeps a list of its own. It grants a claim as with `compare_and_set`,
 /// but by its own list, and sends that list to the others every `exchange`.
-/// Source: Herlihy, Wait-Free Synchronization, ACM TOPLAS 13(1), 1991, for compare-and-set; Bailis et al.,
-/// Coordination Avoidance in Database Systems, PVLDB 8(3), 2014: a seat with one owner needs coordination.
-/// Left out: paying, and a list of sales that several machines keep by consensus.
 struct SeatBooking: System {
   enum Mode: String, CaseIterable, Sendable {
     case checkThenWrite = "check_then_write"
@@ -127,20 +124,6 @@ struct SeatBooking: System {
       case free(Claim), taken(Claim), granted(Claim)
       /// The whole list of the sender.
       case list(sales: [Claim], cancelled: [Int])
-      static var kinds: [String] {
-        ["check", "claim", "refund", "free", "taken", "granted", "list"]
-      }
-      var kind: Int {
-        switch self {
-        case .check: 0
-        case .claim: 1
-        case .refund: 2
-        case .free: 3
-        case .taken: 4
-        case .granted: 5
-        case .list: 6
-        }
-      }
     }
     enum Timer: Hashable, NamedKinds {
       /// The passenger presses the button.
@@ -148,14 +131,6 @@ struct SeatBooking: System {
       /// An answer is missing.
       case retry(Claim)
       case exchange
-      static var kinds: [String] { ["press", "retry", "exchange"] }
-      var kind: Int {
-        switch self {
-        case .press: 0
-        case .retry: 1
-        case .exchange: 2
-        }
-      }
     }
     struct Disk: Sendable, Readable {
       /// Every claim that was granted.

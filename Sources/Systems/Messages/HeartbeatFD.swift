@@ -6,10 +6,9 @@ import Engine
 /// when it hears the node again. With `detector fixed`, too long is `timeout`. With `detector phi`, it is the
 /// time at which the phi of the silence reaches `threshold`. With `take_back off`, a suspicion lasts for
 /// ever: the classic bug.
-/// Source: Chandra & Toueg, JACM 1996, for the two properties, completeness and eventual accuracy. Their
-/// timeout grows with each mistake; a fixed one is accurate only above the longest gap. `phi`: Hayashibara et
-/// al., SRDS 2004.
-/// Left out: gossip about membership, and the opinion of a second monitor.
+///
+/// Chandra & Toueg define completeness and eventual accuracy. Their timeout grows with each mistake; a fixed
+/// one is accurate only if it exceeds the longest gap.
 struct HeartbeatFD: System {
   enum Detector: String, CaseIterable, Sendable { case fixed, phi }
   var detector = Detector.fixed
@@ -173,14 +172,10 @@ extension HeartbeatFD {
     typealias Request = Never
     enum Message: NamedKinds {
       case heartbeat(Int)
-      static var kinds: [String] { ["heartbeat"] }
-      var kind: Int { 0 }
     }
     enum Timer: Hashable, NamedKinds {
       case beat
       case suspect(NodeID)
-      static var kinds: [String] { ["beat", "suspect"] }
-      var kind: Int { if case .beat = self { 0 } else { 1 } }
     }
     /// The records of the monitor.
     struct Disk: Sendable, Readable {

@@ -4,10 +4,8 @@ import Engine
 ///
 /// n1 sends the numbers, and n2 records them in the order of arrival. With `transport datagram`, numbers can
 /// be lost, reordered and duplicated.
-/// Source: UDP, RFC 768 (1980), for datagrams; TCP, RFC 9293 (2022), for the stream, with its rules in
-/// `Parts/Stream.swift`. No transport can know what the ends have done with the data: Saltzer, Reed & Clark,
-/// TOCS 1984.
-/// Left out: windows, congestion control and the closing of a connection.
+///
+/// The stream's rules are in `Stream.swift`.
 struct PingStream: System {
   enum Transport: String, CaseIterable, Sendable { case datagram, tcp }
   var transport = Transport.datagram

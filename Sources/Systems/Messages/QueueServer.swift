@@ -10,10 +10,8 @@ import Engine
 /// refuses requests when its queue is full (`queue_cap 80`). So does working for callers who still wait
 /// (`order lifo`, `drop_late on`).
 ///
-/// Source: Bronson et al., "Metastable Failures in Distributed Systems", HotOS 2021; the retry budget as in
-/// Beyer et al., "Site Reliability Engineering", 2016, chapter 21. The queue alone is M/M/1 or, with
-/// `work fixed`, M/D/1.
-/// Left out: more than one server, and the cost of refusing a request.
+/// The queue by itself is M/M/1, or M/D/1 with `work fixed`. The retry budget follows chapter 21 of "Site
+/// Reliability Engineering".
 struct QueueServer: System {
   enum Work: String, CaseIterable, Sendable { case exponential, fixed }
   enum Backoff: String, CaseIterable, Sendable { case none, exponential }
@@ -132,26 +130,9 @@ struct QueueServer: System {
       case response(Int)
       /// The queue is full.
       case reject(Int)
-      static var kinds: [String] { ["request", "response", "reject"] }
-      var kind: Int {
-        switch self {
-        case .request: 0
-        case .response: 1
-        case .reject: 2
-        }
-      }
     }
     enum Timer: NamedKinds {
       case arrive, timeout, retry, done
-      static var kinds: [String] { ["arrive", "timeout", "retry", "done"] }
-      var kind: Int {
-        switch self {
-        case .arrive: 0
-        case .timeout: 1
-        case .retry: 2
-        case .done: 3
-        }
-      }
     }
     struct Disk: Sendable {
       /// The number of tries so far. It is on disk, so that a late answer never matches a newer try.

@@ -8,10 +8,8 @@ import Engine
 /// again. With `separate`, the key reaches the disk only with the answer, so a crash in between loses it.
 /// With `off` there is no table: the classic bug. The table forgets a key after `key_ttl` on the server's
 /// own clock.
-/// Source: Birrell & Nelson, Implementing Remote Procedure Calls, ACM TOCS 2(1), 1984: all tries of a call
-/// share an identifier that the callee remembers; Helland, Idempotence Is Not a Medical Condition, ACM Queue
-/// 10(4), 2012.
-/// Left out: a credit limit. The balance may fall below zero.
+///
+/// As in Birrell & Nelson, all attempts of a call share an identifier that the callee remembers.
 struct RPC: System {
   enum Dedupe: String, CaseIterable, Sendable { case off, atomic, separate }
   var dedupe = Dedupe.atomic
@@ -126,14 +124,9 @@ struct RPC: System {
   struct Server: Node {
     typealias Request = RPC.Request
     /// Servers do not send messages to each other.
-    enum Message: NamedKinds {
-      static var kinds: [String] { [] }
-      var kind: Int { switch self {} }
-    }
+    enum Message: NamedKinds {}
     enum Timer: Hashable, NamedKinds {
       case respond(CallID)
-      static var kinds: [String] { ["respond"] }
-      var kind: Int { 0 }
     }
     struct Entry: Equatable, Sendable {
       let order: String

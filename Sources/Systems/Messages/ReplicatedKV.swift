@@ -7,9 +7,8 @@ import Engine
 /// majority holds it (`ack majority`), or at once (`ack at_once`: the classic bug). With `checksum on`, a
 /// replica drops damaged messages, and after a restart it removes an entry that a crash left half written.
 /// With `checksum off` it accepts both (the other classic bug).
-/// Source: primary copy replication, Alsberg & Day, ICSE 1976; the log as in
-/// Schneider, Computing Surveys 1990.
-/// Left out: a change of leader. While n1 is down, nobody takes writes.
+///
+/// The log follows Schneider, Computing Surveys 1990.
 struct ReplicatedKV: System {
   enum Acknowledgement: String, CaseIterable, Sendable {
     case majority
@@ -136,15 +135,6 @@ struct ReplicatedKV: System {
       /// Asks the leader for the entries after the first `count`. A follower sends it after a restart, or
       /// when an entry would leave a gap, because the leader may assume another number.
       case catchUp(count: Int)
-      static var kinds: [String] { ["forward", "replicate", "ack", "catchUp"] }
-      var kind: Int {
-        switch self {
-        case .forward: 0
-        case .replicate: 1
-        case .ack: 2
-        case .catchUp: 3
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case retry }
     struct Disk: Sendable {

@@ -9,10 +9,10 @@ import Engine
 /// With `refute off`, nobody contradicts, and whoever was silent for too long stays dead for the others: the
 /// classic bug.
 /// With `detector all_to_all`, each member sends a heartbeat to every other one, and there are no rumors.
-/// Source: Das, Gupta & Motivala, DSN 2002: sections 3.1 (pings), 4.1 (rumors), 4.2 (suspicion) and 4.3 (the
-/// order of the pings). There, dead is for ever. Here, a dead member may contradict as well, and after each
-/// round a member pings a dead one, as HashiCorp's memberlist and Serf do. So a partition heals.
-/// Left out: members that join for the first time, and the choice of the period by measured delays.
+///
+/// In the SWIM paper, see §3.1 for pings, §4.1 for rumors, §4.2 for suspicion and §4.3 for the ping order.
+/// There, death is permanent. Here, as in HashiCorp's memberlist and Serf, a dead member can refute its death
+/// and each member pings a dead one after every round, so a partition heals.
 struct SWIM: System {
   enum Detector: String, CaseIterable, Sendable { case swim, allToAll = "all_to_all" }
   enum Order: String, CaseIterable, Sendable { case roundRobin = "round_robin", random }
@@ -168,26 +168,9 @@ struct SWIM: System {
       case pingReq(about: NodeID, round: Int, News)
       case ack(of: NodeID, to: NodeID, round: Int, News)
       case heartbeat
-      static var kinds: [String] { ["ping", "pingReq", "ack", "heartbeat"] }
-      var kind: Int {
-        switch self {
-        case .ping: 0
-        case .pingReq: 1
-        case .ack: 2
-        case .heartbeat: 3
-        }
-      }
     }
     enum Timer: Hashable, NamedKinds {
       case period, ackTimeout, verdict(NodeID)
-      static var kinds: [String] { ["period", "ackTimeout", "verdict"] }
-      var kind: Int {
-        switch self {
-        case .period: 0
-        case .ackTimeout: 1
-        case .verdict: 2
-        }
-      }
     }
 
     let id: NodeID

@@ -6,12 +6,6 @@ import Engine
 /// answered by one more, up to `k` acknowledgements. At dawn a general attacks if it has sent or received the
 /// message that its rule names. `knows` is the depth of its knowledge: 1 is "I know", 2 is "I know that he
 /// knows", and each message that arrives adds one. A messenger takes 1 s, which stands for an hour.
-///
-/// Source: Akkoyunlu, Ekanadham & Huber, "Some Constraints and Tradeoffs in the Design of Network
-/// Communications", SOSP 1975; the generals are Gray's, "Notes on Data Base Operating Systems", 1978; the
-/// levels of knowledge are from Halpern & Moses, "Knowledge and Common Knowledge in a Distributed
-/// Environment", JACM 1990.
-/// Left out: generals who lie.
 struct TwoGenerals: System {
   /// The message that a general must have sent or received to attack.
   enum Rule: String, CaseIterable, Sendable {
@@ -141,8 +135,6 @@ extension TwoGenerals {
       case plan(Errand)
       /// The acknowledgement of the message before it.
       case ack(Errand)
-      static var kinds: [String] { ["plan", "ack"] }
-      var kind: Int { if case .plan = self { 0 } else { 1 } }
       fileprivate var errand: Errand {
         switch self {
         case .plan(let errand), .ack(let errand): errand

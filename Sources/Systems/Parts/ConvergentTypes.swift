@@ -5,7 +5,6 @@ import Engine
 /// `merge` gives the least state that contains both: it is commutative, associative and idempotent.
 /// Source: Shapiro, Preguiça, Baquero & Zawirski, Conflict-free Replicated Data Types, SSS 2011. The types
 /// below are in their report INRIA RR-7506, sections 3.1 and 3.3.
-/// Left out: forgetting what was removed.
 protocol Convergent: Hashable, Sendable {
   mutating func merge(_ other: Self)
 }

@@ -79,13 +79,4 @@ enum ReplicaMessage: NamedKinds {
   case store(StampedValue)
   /// The sender holds this value, or a newer one.
   case stored(StampedValue)
-  static var kinds: [String] { ["query", "response", "store", "stored"] }
-  var kind: Int {
-    switch self {
-    case .query: 0
-    case .response: 1
-    case .store: 2
-    case .stored: 3
-    }
-  }
 }

@@ -12,17 +12,6 @@ enum StreamMessage: NamedKinds {
   /// Acknowledges all numbers before `next`.
   case ack(next: Int, connection: Int)
   case reset(connection: Int)
-  static var kinds: [String] { ["number", "syn", "synack", "segment", "ack", "reset"] }
-  var kind: Int {
-    switch self {
-    case .number: 0
-    case .syn: 1
-    case .synack: 2
-    case .segment: 3
-    case .ack: 4
-    case .reset: 5
-    }
-  }
 }
 
 /// The sending end of a stream. It retransmits what is not acknowledged. If it hears nothing for too long, it

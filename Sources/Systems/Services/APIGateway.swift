@@ -8,8 +8,8 @@ import Engine
 /// `CircuitBreaker`, which counts errors, timeouts and requests without a thread as failures. With
 /// `fallback`, a list of popular films stands in for an answer of recs. The classic mistakes are one pool for
 /// all (`bulkhead off`), and waiting for ever (`timeout 0s`).
-/// Source: Nygard, Release It!, 2007. The timeout and the breaker have the defaults of Netflix's Hystrix.
-/// Left out: retries, adaptive concurrency limits, and services that get slower under load.
+///
+/// The timeout and the breaker use Hystrix's defaults.
 struct APIGateway: System {
   var timeout = Duration.seconds(1)
   var bulkhead = true
@@ -138,19 +138,9 @@ extension APIGateway {
     typealias Request = Never
     enum Message: NamedKinds {
       case request(Int), response(Int, ok: Bool)
-      static var kinds: [String] { ["request", "response"] }
-      var kind: Int { if case .request = self { 0 } else { 1 } }
     }
     enum Timer: Hashable, NamedKinds {
       case arrive(NodeID), timeout(Int), done(Int)
-      static var kinds: [String] { ["arrive", "timeout", "done"] }
-      var kind: Int {
-        switch self {
-        case .arrive: 0
-        case .timeout: 1
-        case .done: 2
-        }
-      }
     }
     private struct Call: Sendable {
       let number: Int

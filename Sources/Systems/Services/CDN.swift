@@ -8,9 +8,6 @@ import Engine
 /// is still good. With `prefetch`, it fetches the episodes before anybody asks. With `collapse`, viewers of
 /// one video share a fetch. The request `publish` replaces episode 1, and with `purge` the origin tells the
 /// edges so, once. With `expire off`, they rely on that message alone (the classic mistake).
-/// Source: Nygren, Sitaraman & Sun, The Akamai Network, ACM SIGOPS OSR 44(3), 2010; RFC 9111, HTTP Caching,
-/// for the age and the validation of a copy.
-/// Left out: sending viewers to another edge when theirs is down, and videos of different sizes.
 struct CDN: System {
   var cache = 50
   var premiere = Duration.seconds(6)
@@ -113,15 +110,6 @@ extension CDN {
       /// The edge's copy is still good. This answer is so short that it does not wait for the line.
       case notModified(Copy)
       case purge(below: Int)
-      static var kinds: [String] { ["fetch", "video", "notModified", "purge"] }
-      var kind: Int {
-        switch self {
-        case .fetch: 0
-        case .video: 1
-        case .notModified: 2
-        case .purge: 3
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case film, episode, tick, sent }
     private struct Viewer: Sendable { let video: Video, since: Instant, sharesFetch: Bool }

@@ -13,10 +13,9 @@ import Engine
 /// nothing.
 ///
 /// A second of a run is a month of the model. Only `repair` is given in the time of the model.
-/// Source: the Markov chain behind `nines` is that of Ford et al., OSDI 2010: copies are lost and made anew
-/// one by one, and some are lost together.
-/// Left out: disks that hold more than one copy, copies that are damaged without notice, and people who
-/// delete photos by mistake.
+///
+/// `nines` uses the Markov chain of Ford et al.: copies are lost and rebuilt one at a time, and some are lost
+/// together.
 struct Durability: System {
   var copies = 3
   var needed = 1
@@ -201,13 +200,6 @@ extension Durability {
     typealias Request = Never
     enum Message: NamedKinds {
       case fetch(KeySet), photos(Store)
-      static var kinds: [String] { ["fetch", "photos"] }
-      var kind: Int {
-        switch self {
-        case .fetch: 0
-        case .photos: 1
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case week, damage, repair }
     /// Copies that were lost at the same time.

@@ -8,9 +8,6 @@ import Engine
 /// With `rule edge`, the gateway does not wait for that.
 /// The classic mistakes: a gateway that `reads` one version while both are in use, one that is not `tolerant`
 /// of new fields, a field that changes its unit (`fahrenheit`), `resend off`, and `rule cloud`.
-/// Source: Kleppmann, Designing Data-Intensive Applications, 2017, chapter 4, for formats that change;
-/// Satyanarayanan, The Emergence of Edge Computing, IEEE Computer 50(1), 2017.
-/// Left out: radio, an alarm for a sensor that is silent, and putting the fire out.
 struct FactoryFloor: System {
   enum Formats: String, CaseIterable, Sendable { case v1, v2, both }
   enum Rule: String, CaseIterable, Sendable { case cloud, edge }
@@ -135,15 +132,6 @@ extension FactoryFloor {
     enum Role { case sensor, gateway, cloud }
     enum Message: NamedKinds {
       case frame(String), upload([Reading]), ack(through: Int), alarm
-      static var kinds: [String] { ["frame", "upload", "ack", "alarm"] }
-      var kind: Int {
-        switch self {
-        case .frame: 0
-        case .upload: 1
-        case .ack: 2
-        case .alarm: 3
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case measure, installed }
     struct Disk: Sendable {

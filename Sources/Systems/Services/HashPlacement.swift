@@ -11,9 +11,8 @@ import Engine
 /// Any server takes a new list from a client, and tells it to the others. Each of them sends away the keys
 /// that belong elsewhere, `batch` of them in one message. It keeps them until the other one has confirmed
 /// that they are on its disk. With `confirm off`, it does not, so that a lost message loses keys.
-/// Source: Karger et al., STOC 1997, for the ring; DeCandia et al., SOSP 2007, section 4.2, for the virtual
-/// nodes, and for servers that get more of them because they can do more.
-/// Left out: copies of the keys, writes while a key moves, and keys that are wanted more often than others.
+///
+/// Virtual nodes, and giving more of them to stronger servers, follow §4.2 of the Dynamo paper.
 struct HashPlacement: System {
   enum Placement: String, CaseIterable, Sendable { case mod, ring }
   var placement = Placement.ring
@@ -199,15 +198,6 @@ extension HashPlacement {
       case list(ServerList), listAck(ServerList)
       case keys(KeySet, batch: Int, ServerList)
       case ack(batch: Int)
-      static var kinds: [String] { ["list", "listAck", "keys", "ack"] }
-      var kind: Int {
-        switch self {
-        case .list: 0
-        case .listAck: 1
-        case .keys: 2
-        case .ack: 3
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case check, resend }
     struct Disk: Sendable, Readable {

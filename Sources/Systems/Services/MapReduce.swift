@@ -12,9 +12,8 @@ import Engine
 /// counted twice (a classic mistake). With `partitioner clock`, the time decides which reduce task gets a
 /// word.
 /// Then a map task that runs again can give a word to two reduce tasks, or to none (another one).
-/// Source: Dean and Ghemawat, MapReduce: Simplified Data Processing on Large Clusters, OSDI 2004, sections
-/// 3.1, 3.3 and 3.6. The second mistake is SPARK-23207.
-/// Left out: combiners, reduce tasks that fetch counts while map tasks still run, and sending the pages.
+///
+/// The model follows §3.1, §3.3 and §3.6 of the MapReduce paper. The second mistake is SPARK-23207.
 struct MapReduce: System {
   enum Output: String, CaseIterable, Sendable { case rename, append }
   enum Spread: String, CaseIterable, Sendable { case hash, clock }
@@ -143,17 +142,6 @@ extension MapReduce {
       /// Gives a finished part its name in the index.
       case rename(part: Int, Counts)
       case renamed(part: Int)
-      static let kinds = ["report", "run", "fetch", "counts", "rename", "renamed"]
-      var kind: Int {
-        switch self {
-        case .report: 0
-        case .run: 1
-        case .fetch: 2
-        case .counts: 3
-        case .rename: 4
-        case .renamed: 5
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case step }
     /// A worker has nothing here: whoever starts again deletes what it had, because others do these tasks.

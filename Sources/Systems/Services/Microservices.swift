@@ -9,10 +9,6 @@ import Engine
 /// `fallback off`, the visitor gets nothing instead: the classic mistake, because then each part that is
 /// added makes the whole fail more often.
 /// With `design monolith`, each web server has all parts in one program, and asks nobody.
-///
-/// Source: Fox & Brewer, HotOS 1999: a service can answer fewer requests, or answer with less (yield and
-/// harvest). Ford et al., OSDI 2010: copies in one rack fail together.
-/// Left out: how visitors find another web server, and the load that retries add.
 struct Microservices: System {
   enum Design: String, CaseIterable, Sendable { case monolith, services }
   /// The services, in the order of the nodes: first all copies of the first one.
@@ -157,15 +153,11 @@ struct Microservices: System {
     enum Message: NamedKinds {
       /// The number of the visit for whose page this is.
       case request(Int), response(Int)
-      static var kinds: [String] { ["request", "response"] }
-      var kind: Int { if case .request = self { 0 } else { 1 } }
     }
     enum Timer: Hashable, NamedKinds {
       case visit
       /// Nobody has answered yet for this part of the page.
       case timeout(Service, Int)
-      static var kinds: [String] { ["visit", "timeout"] }
-      var kind: Int { if case .visit = self { 0 } else { 1 } }
     }
     /// What is known of a part of a page.
     fileprivate enum Part: Sendable {

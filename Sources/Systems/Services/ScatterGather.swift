@@ -12,10 +12,6 @@ import Engine
 /// the next server that has the part, and takes the answer that comes first. It waits for `deadline` at most,
 /// and then goes on without the missing parts. With `dedupe off`, it takes a second answer with the same part
 /// for another part. So it stops too early, and finds a page twice: the classic mistake.
-///
-/// Source: Barroso, Dean & Hölzle, IEEE Micro 23(2), 2003, for the way of a search; Dean & Barroso, CACM
-/// 56(2), 2013, for hedged requests and for answers that are good enough.
-/// Left out: a cache, and queues at the servers. So more requests make no server slower.
 struct ScatterGather: System {
   var hedge = Duration.milliseconds(15)
   var deadline = Duration.milliseconds(500)
@@ -155,30 +151,10 @@ extension ScatterGather {
       case response(Int, Search, [Hit])
       case merged(Findings)
       case ranked(Findings)
-      static var kinds: [String] { ["forward", "request", "gather", "response", "merged", "ranked"] }
-      var kind: Int {
-        switch self {
-        case .forward: 0
-        case .request: 1
-        case .gather: 2
-        case .response: 3
-        case .merged: 4
-        case .ranked: 5
-        }
-      }
     }
     /// The numbers are those of searches, and of the jobs of an index server.
     enum Timer: Hashable, NamedKinds {
       case done(Int), hedge(Int), deadline(Int), timeout(Int)
-      static var kinds: [String] { ["done", "hedge", "deadline", "timeout"] }
-      var kind: Int {
-        switch self {
-        case .done: 0
-        case .hedge: 1
-        case .deadline: 2
-        case .timeout: 3
-        }
-      }
     }
     /// What an index server works on.
     private struct Job: Sendable { let number: Int, search: Search, part: Int, isSlow: Bool }

@@ -12,9 +12,8 @@ import Engine
 /// A change of `version` begins a rolling deploy. One instance after another leaves the list, serves on for
 /// `drain`, and then boots for 2 s. If `drain` is shorter than `refresh`, the gateway may still ask it then.
 ///
-/// Source: Netflix's Eureka, with a tenth of its times (30 s, 90 s). Its threshold of 85 % is meant for
-/// hundreds of instances; of three, a single one would be too many to lose.
-/// Left out: copies of the registry, and a separate tool for deploys; here the registry directs them.
+/// The intervals are a tenth of Eureka's (30 s and 90 s). Its 85% threshold is meant for hundreds of
+/// instances; with three, losing even one would cross it.
 struct ServiceRegistry: System {
   var retries = 2
   var heartbeat = Duration.seconds(3)
@@ -134,6 +133,9 @@ struct ServiceRegistry: System {
       case request(Int), response(Int)
       case heartbeat(Status, version: Int), ack(upgrade: Bool)
       case fetch, list([NodeID])
+
+      // Numbered by hand: the default would put `list` before `fetch`, and so change every chaos seed
+      // that cuts one of them.
       static var kinds: [String] { ["request", "response", "heartbeat", "ack", "fetch", "list"] }
       var kind: Int {
         switch self {
@@ -148,17 +150,6 @@ struct ServiceRegistry: System {
     }
     enum Timer: Hashable, NamedKinds {
       case visit, timeout(Int), refresh, heartbeat, deploy, sweep
-      static var kinds: [String] { ["visit", "timeout", "refresh", "heartbeat", "deploy", "sweep"] }
-      var kind: Int {
-        switch self {
-        case .visit: 0
-        case .timeout: 1
-        case .refresh: 2
-        case .heartbeat: 3
-        case .deploy: 4
-        case .sweep: 5
-        }
-      }
     }
 
     var settings: ServiceRegistry

@@ -10,9 +10,8 @@ import Engine
 /// tenant can never use more than a third of the servers, even if the others are idle.
 ///
 /// A second of a run is an hour of the day, and a run begins at 8 o'clock.
-/// Source: fair queueing is that of Demers, Keshav & Shenker, SIGCOMM 1989. The turns are kept as in Goyal,
-/// Vin & Cheng, SIGCOMM 1996.
-/// Left out: the memory, disks and network that tenants share as well.
+///
+/// Turns are tracked as in Goyal, Vin & Cheng.
 struct SharedPool: System {
   enum Policy: String, CaseIterable, Sendable { case fifo, fair, quota }
   var policy = Policy.fair
@@ -125,26 +124,11 @@ extension SharedPool {
     enum Message: NamedKinds {
       /// The number is that of the tenant.
       case request(Int), response(Int)
-      static var kinds: [String] { ["request", "response"] }
-      var kind: Int {
-        switch self {
-        case .request: 0
-        case .response: 1
-        }
-      }
     }
     enum Timer: Hashable, NamedKinds {
       case arrive, second
       /// A server has finished.
       case done(Int)
-      static var kinds: [String] { ["arrive", "second", "done"] }
-      var kind: Int {
-        switch self {
-        case .arrive: 0
-        case .second: 1
-        case .done: 2
-        }
-      }
     }
 
     let id: NodeID

@@ -16,10 +16,6 @@ import Engine
 /// `fanout hybrid` pushes ordinary posts to every follower's timeline, but not the celebrity's. Each server
 /// caches one copy of a celebrity post instead, and merges it in when a timeline is read. Without that cache,
 /// every read would go to the celebrity's server, which would be a hot spot again.
-///
-/// Source: Silberstein et al., "Feeding Frenzy", SIGMOD 2010, for the two ways to make a timeline; Pujol et
-/// al., "The Little Engine(s) That Could", SIGCOMM 2010, for friends on one server.
-/// Left out: queues at busy servers, the order of the posts, and that posts move when `placement` changes.
 struct SocialGraph: System {
   enum Placement: String, CaseIterable, Sendable { case hash, town }
   enum Fanout: String, CaseIterable, Sendable { case read, write, hybrid }
@@ -174,15 +170,6 @@ extension SocialGraph {
       /// The newest post of an author, for the timelines of all followers who have theirs at the receiver.
       case push(author: Int, post: Int)
       case ack(author: Int, post: Int)
-      static var kinds: [String] { ["request", "response", "push", "ack"] }
-      var kind: Int {
-        switch self {
-        case .request: 0
-        case .response: 1
-        case .push: 2
-        case .ack: 3
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case open, post, check }
     struct Disk: Sendable {

@@ -14,10 +14,6 @@ import Engine
 /// requests carries a mark that makes the target ignore them. If the steady state is lost among the viewers
 /// who take part, the hypothesis is refuted. With `abort on`, the marks then end and no experiment follows; a
 /// crash cannot be taken back. Each change of a parameter asks for a new experiment.
-///
-/// Source: Basiri et al., IEEE Software 2016; for experiments on a share of the users, Basiri et al.,
-/// ICSE-SEIP 2019.
-/// Left out: the noise of real traffic, copies of `api`, and the office hours to which Chaos Monkey keeps.
 struct StreamingService: System, Equatable {
   /// The services have the places of their nodes.
   enum Target: String, CaseIterable, Sendable {
@@ -123,27 +119,9 @@ struct StreamingService: System, Equatable {
       case probe(Int, without: NodeID?, percent: Int)
       /// What became of the viewers in the experiment since the last report.
       case report(Int, started: Int, failed: Int)
-      static var kinds: [String] { ["request", "response", "probe", "report"] }
-      var kind: Int {
-        switch self {
-        case .request: 0
-        case .response: 1
-        case .probe: 2
-        case .report: 3
-        }
-      }
     }
     enum Timer: Hashable, NamedKinds {
       case viewer, timeout(Int), refresh, probe
-      static var kinds: [String] { ["viewer", "timeout", "refresh", "probe"] }
-      var kind: Int {
-        switch self {
-        case .viewer: 0
-        case .timeout: 1
-        case .refresh: 2
-        case .probe: 3
-        }
-      }
     }
 
     let id: NodeID

@@ -11,10 +11,7 @@ import Engine
 /// server that is slow says yes (`slow_web`). So `policy round_robin` is the classic mistake: it sends a
 /// slow server as many requests as the others.
 ///
-/// Source: a server is the queue M/M/c of Kleinrock, "Queueing Systems", volume 1, 1975, chapter 3. The
-/// tiers are a network of Jackson, Operations Research 5(4), 1957. Two random choices are those of
-/// Mitzenmacher, IEEE TPDS 12(10), 2001.
-/// Left out: writes, which every copy of a database has to do, and users who try again.
+/// Each server is an M/M/c queue, and together the tiers form a Jackson network.
 struct WebTiers: System {
   enum Policy: String, CaseIterable, Sendable {
     case roundRobin = "round_robin"
@@ -151,30 +148,11 @@ extension WebTiers {
       /// Too many wait at the server, or no server runs.
       case reject(Int)
       case check, healthy
-      static var kinds: [String] { ["request", "response", "reject", "check", "healthy"] }
-      var kind: Int {
-        switch self {
-        case .request: 0
-        case .response: 1
-        case .reject: 2
-        case .check: 3
-        case .healthy: 4
-        }
-      }
     }
     enum Timer: Hashable, NamedKinds {
       case arrive, second, check
       /// A worker has finished.
       case done(Int)
-      static var kinds: [String] { ["arrive", "second", "check", "done"] }
-      var kind: Int {
-        switch self {
-        case .arrive: 0
-        case .second: 1
-        case .check: 2
-        case .done: 3
-        }
-      }
     }
 
     private let id: NodeID

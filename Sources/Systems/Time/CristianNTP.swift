@@ -9,9 +9,8 @@ import Engine
 /// last eight answers, the quickest is used, and only once. An offset above `step_above` is corrected in one
 /// step, and a smaller one by slewing the clock. A lease ends by the wall clock (`lease_by wall`, the classic
 /// bug), or by the monotonic clock.
-/// Source: Cristian, Probabilistic Clock Synchronization, Distributed Computing 3 (1989); Mills and others,
-/// RFC 5905, Network Time Protocol Version 4 (2010), for the timestamps, sections 8 and 10, and the 128 ms.
-/// Left out: strata, the choice among servers, and correcting the frequency of the clock.
+///
+/// The timestamps and the 128 ms threshold follow RFC 5905 (see §8 and §10).
 struct CristianNTP: System {
   enum Measure: String, CaseIterable, Sendable { case wall, monotonic }
   var poll = Duration.seconds(16)
@@ -85,22 +84,12 @@ struct CristianNTP: System {
     enum Message: NamedKinds {
       case request(t1: Instant)
       case response(t1: Instant, t2: Instant, t3: Instant)
-      static var kinds: [String] { ["request", "response"] }
-      var kind: Int { if case .request = self { 0 } else { 1 } }
     }
     enum Timer: Hashable, NamedKinds {
       case poll
       /// The server sends its answer to the client's question.
       case respond(NodeID, t1: Instant, t2: Instant)
       case lease
-      static var kinds: [String] { ["poll", "respond", "lease"] }
-      var kind: Int {
-        switch self {
-        case .poll: 0
-        case .respond: 1
-        case .lease: 2
-        }
-      }
     }
     /// A lease that ends when the chosen clock shows `end`.
     private struct Lease: Sendable { let call: CallID, length: Duration, end: Instant }

@@ -11,8 +11,6 @@ import Engine
 /// for the others: the classic bug. After `retry` a waiting node asks again, because messages can be lost. A
 /// node that restarts gives up its request. Its time is on its disk, because the others would otherwise
 /// ignore its messages as old ones.
-/// Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System" (CACM 1978).
-/// Left out: shared memory, and a replacement for a node that stays down. All others wait for that node.
 struct GossipTrio: System {
   enum Entry: String, CaseIterable, Sendable {
     case whenHeard = "when_heard"
@@ -102,15 +100,6 @@ struct GossipTrio: System {
     }
     enum Message: NamedKinds {
       case chat(Said), request(Said), ack(Said), release(Said)
-      static var kinds: [String] { ["chat", "request", "ack", "release"] }
-      var kind: Int {
-        switch self {
-        case .chat: 0
-        case .request: 1
-        case .ack: 2
-        case .release: 3
-        }
-      }
       fileprivate var said: Said {
         switch self {
         case .chat(let said), .request(let said), .ack(let said), .release(let said): said

@@ -7,10 +7,10 @@ import Engine
 /// With `stamp version`, it is one more than the version that the replica holds, so a write wins over all
 /// that its replica already had. With `stamp hybrid`, it is the time of the clock, or the largest stamp that
 /// the replica has seen and one microsecond if that is later. Of two concurrent writes, one is still lost.
-/// Source: Johnson & Thomas, RFC 677, The Maintenance of Duplicate Databases (1975), for stamps by clock,
-/// where the name of the site decides between equal ones; Lamport, CACM 1978, rule IR2, for versions;
-/// Kulkarni et al., Logical Physical Clocks, OPODIS 2014, for hybrid stamps, with both parts in one number.
-/// Left out: deletion, and restoring a replica that has lost its disk.
+///
+/// Clock timestamps follow RFC 677, where the site's name breaks ties, and versions follow Lamport's rule
+/// IR2. Hybrid timestamps follow Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, with both parts
+/// packed into one number.
 struct LWWRegister: System {
   enum Stamping: String, CaseIterable, Sendable { case clock, version, hybrid }
   var stamp = Stamping.clock
@@ -88,8 +88,6 @@ struct LWWRegister: System {
       case replicate(Version)
       /// The sender holds this version of the key, or a larger one.
       case ack(Version)
-      static var kinds: [String] { ["replicate", "ack"] }
-      var kind: Int { if case .replicate = self { 0 } else { 1 } }
     }
     enum Timer: String, CaseIterable, NamedKinds { case retry }
 

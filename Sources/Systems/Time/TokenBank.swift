@@ -9,8 +9,8 @@ import Engine
 ///
 /// Markers need links that lose nothing and keep the order of their messages. The links here do so as long as
 /// their delay stays the same: of two messages, the one that was sent first arrives first.
-/// Source: Chandy & Lamport, Distributed Snapshots, TOCS 1985, sections 3.1 and 3.2.
-/// Left out: links that lose, double or reorder messages, and branches that crash during an audit.
+///
+/// The snapshot follows §3.1 and §3.2 of Chandy & Lamport.
 struct TokenBank: System {
   enum Rule: String, CaseIterable, Sendable { case markers, naive }
   var audit = Rule.markers
@@ -114,15 +114,6 @@ struct TokenBank: System {
       case marker(audit: Int, by: NodeID)
       case request(audit: Int)
       case report(audit: Int, held: Int, moving: Int)
-      static var kinds: [String] { ["coins", "marker", "request", "report"] }
-      var kind: Int {
-        switch self {
-        case .coins: 0
-        case .marker: 1
-        case .request: 2
-        case .report: 3
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case pay }
     struct Disk: Sendable {

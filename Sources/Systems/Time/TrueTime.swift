@@ -10,8 +10,8 @@ import Engine
 ///
 /// The model assumes that a clock is never wrong by more than ε, and that a sync corrects it to within
 /// `epsilon`. It neither ensures nor checks this.
-/// Source: Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, 3 and 4.1.2.
-/// Left out: Paxos groups, transactions over several shards, reads, the time masters.
+///
+/// The model follows §3 and §4.1.2 of the Spanner paper.
 struct TrueTime: System {
   var wait = true
   var epsilon = Duration.milliseconds(1)
@@ -197,13 +197,6 @@ extension TrueTime {
     enum Message: NamedKinds {
       case txn(number: Int, key: String)
       case done(number: Int, stamp: Instant)
-      static var kinds: [String] { ["txn", "done"] }
-      var kind: Int {
-        switch self {
-        case .txn: 0
-        case .done: 1
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case wait, sync, retry }
     struct Disk: Sendable, Readable {

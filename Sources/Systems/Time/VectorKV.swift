@@ -10,9 +10,8 @@ import Engine
 /// classic bug, because it loses a write that nobody has read.
 ///
 /// `merge` reads all values of its replica, and writes over them.
-/// Source: Parker et al., IEEE TSE 1983, for version vectors; DeCandia et al., "Dynamo", SOSP 2007, 4.4, for
-/// contexts, siblings and merges by clients; Preguiça et al., 2010, for `DottedVersionVector`.
-/// Left out: pruning of vectors.
+///
+/// Contexts, siblings and client-side merges follow §4.4 of the Dynamo paper.
 struct VectorKV: System {
   enum Rule: String, CaseIterable, Sendable { case vectors, lamport }
   var rule = Rule.vectors
@@ -211,13 +210,6 @@ extension VectorKV {
       case replicate(key: String, versions: [Version])
       /// The writes that the sender has seen.
       case ack(key: String, vector: KnownWrites)
-      static var kinds: [String] { ["replicate", "ack"] }
-      var kind: Int {
-        switch self {
-        case .replicate: 0
-        case .ack: 1
-        }
-      }
     }
     enum Timer: String, CaseIterable, NamedKinds { case sync }
     /// The state of one key on a replica.

@@ -9,8 +9,6 @@ import Engine
 /// With `signed on`, a word counts only with the commander's signature. A lieutenant who has exactly one such
 /// order obeys it, and any other one retreats. This is SM(1), for which three generals are enough.
 /// Both algorithms assume that every message arrives in its round, so they survive few faults of the network.
-/// Source: Lamport, Shostak & Pease, The Byzantine Generals Problem, ACM TOPLAS 4(3), 1982.
-/// Left out: the further rounds that more traitors need, and the mathematics of signatures.
 struct ByzantineGenerals: System {
   enum Order: String, CaseIterable, Sendable { case attack, retreat }
   enum Traitor: String, CaseIterable, Sendable { case nobody, commander, bob, both }
@@ -110,8 +108,6 @@ struct ByzantineGenerals: System {
     typealias Request = Never
     enum Message: NamedKinds {
       case order(Claim), report(Claim)
-      static var kinds: [String] { ["order", "report"] }
-      var kind: Int { if case .order = self { 0 } else { 1 } }
     }
     enum Timer: String, CaseIterable, NamedKinds { case begin, report, decide }
 

@@ -8,9 +8,9 @@ import Engine
 /// a message authentication code. With `numbered`, the bank pays only if the order has a higher number than
 /// all that it has paid. The classic mistakes are a MAC that leaves out the number (`mac_seq off`), and a
 /// bank that forgets the number in a crash (`persist off`).
-/// Source: the attacker is that of Dolev & Yao, 1983, who here can also flip bits. Encrypt-then-MAC is from
-/// Bellare & Namprempre, 2000. The numbers are those of RFC 4303, 3.4.3, with a window of one.
-/// Left out: key exchange, receipts, and strong cryptography: the cipher and the MAC are toys.
+///
+/// The attacker is Dolev & Yao's, but can also flip bits. Sequence numbers follow §3.4.3 of RFC 4303, with a
+/// window of one.
 struct SecureChannel: System {
   enum Protection: String, CaseIterable, Sendable { case plain, encrypted, mac, numbered }
   var protection = Protection.numbered
@@ -144,13 +144,8 @@ extension SecureChannel {
     private enum Verdict: String { case ok, forged, replayed }
     enum Message: NamedKinds {
       case order(Order)
-      static var kinds: [String] { ["order"] }
-      var kind: Int { 0 }
     }
-    struct Timer: Hashable, NamedKinds {
-      static var kinds: [String] { [] }
-      var kind: Int { 0 }
-    }
+    enum Timer: Hashable, NamedKinds {}
     struct Disk: Sendable, Readable {
       /// The highest number that the customer has used, or that the bank has paid.
       var number = 0

@@ -9,9 +9,8 @@ import Engine
 /// answers only the services that need it, but profile still fetches a card for recs (the confused deputy).
 /// With `token`, a question needs a token for its user that has not expired. With `scoped`, a token is good
 /// only for the data of the page that the user has opened.
-/// Source: Hardy, The Confused Deputy, 1988; least privilege is from Saltzer & Schroeder, 1975; the subject,
-/// scope and expiry of a token are as in RFC 9068.
-/// Left out: logging in, audiences, revocation, and cryptography: names and tokens cannot be forged here.
+///
+/// A token's subject, scope and expiry follow RFC 9068.
 struct ServiceIdentity: System {
   enum Check: String, CaseIterable, Sendable { case nothing, caller, token, scoped }
   var check = Check.scoped
@@ -131,19 +130,9 @@ extension ServiceIdentity {
     typealias Request = ServiceIdentity.Request
     enum Message: NamedKinds {
       case get(Question), data(Question, String), denied(Question, bad: Denial)
-      static var kinds: [String] { ["get", "data", "denied"] }
-      var kind: Int {
-        switch self {
-        case .get: 0
-        case .data: 1
-        case .denied: 2
-        }
-      }
     }
     enum Timer: Hashable, NamedKinds {
       case timeout(CallID)
-      static var kinds: [String] { ["timeout"] }
-      var kind: Int { 0 }
     }
 
     private let role: Role?

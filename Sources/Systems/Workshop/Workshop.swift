@@ -6,10 +6,6 @@ import Engine
 /// introduced. With `crashes`, a monkey strikes ten times. Thieves forge requests. The load is fourfold in
 /// the second minute. The `brief` says what users do and what is promised to them. With `replication quorum`,
 /// no cache and no queue, the operations are linearizable. Each of the other choices gives that up.
-///
-/// Source: the quorums are those of Attiya, Bar-Noy & Dolev, JACM 1995. The choice between waiting and old
-/// data is that of Abadi, IEEE Computer 2012. The breaker is that of Nygard, Release It!, 2007.
-/// Left out: lost disks, transactions over several keys, and changes of the design while it runs.
 struct Workshop: System {
   enum Copying: String, CaseIterable, Sendable { case async, quorum }
   /// The promise that the builder expects to break.

@@ -69,37 +69,9 @@ extension Workshop {
       case put(Int, Entry), putAck(Int, Entry)
       /// A piece of a log from an index on, and how much of that log has arrived.
       case replicate(from: Int, [Entry]), ack(Int)
-
-      static let kinds = [
-        "request", "accept", "response", "lookup", "found", "busy", "put", "putAck", "replicate", "ack",
-      ]
-      var kind: Int {
-        switch self {
-        case .request: 0
-        case .accept: 1
-        case .response: 2
-        case .lookup: 3
-        case .found: 4
-        case .busy: 5
-        case .put: 6
-        case .putAck: 7
-        case .replicate: 8
-        case .ack: 9
-        }
-      }
     }
     enum Timer: Hashable, NamedKinds {
       case arrive, timeout(Int), done, flush, strike
-      static let kinds = ["arrive", "timeout", "done", "flush", "strike"]
-      var kind: Int {
-        switch self {
-        case .arrive: 0
-        case .timeout: 1
-        case .done: 2
-        case .flush: 3
-        case .strike: 4
-        }
-      }
     }
     struct Disk: Sendable, Readable {
       let asked: Int
