@@ -42,7 +42,8 @@ import Testing
   private func checkout(_ program: Program) throws -> String {
     let root = URL(fileURLWithPath: Program.lessons).deletingLastPathComponent()
     let folder = URL(fileURLWithPath: program.folder).appending(path: "checkout")
-    for path in ["Sources/Systems", "Sources/Engine", "Tests/SystemsTests/TokenRingTests.swift"] {
+    for path in ["Sources/Systems", "Sources/Engine", "Tests/SystemsTests/SystemDesign/TokenRingTests.swift"]
+    {
       let copy = folder.appending(path: path)
       try FileManager.default.createDirectory(
         at: copy.deletingLastPathComponent(), withIntermediateDirectories: true)
@@ -68,8 +69,8 @@ import Testing
     #expect(made.code == 0 && made.output.contains("swift run netsplit play \(name)"), "\(made.errors)")
 
     for (path, model) in [
-      ("Sources/Systems/\(type).swift", "Sources/Systems/Agreement/TokenRing.swift"),
-      ("Tests/SystemsTests/\(type)Tests.swift", "Tests/SystemsTests/TokenRingTests.swift"),
+      ("Sources/Systems/\(type).swift", "Sources/Systems/SystemDesign/TokenRing.swift"),
+      ("Tests/SystemsTests/\(type)Tests.swift", "Tests/SystemsTests/SystemDesign/TokenRingTests.swift"),
     ] {
       let written = try text(path)
       let lines = try text(model).split(separator: "\n")

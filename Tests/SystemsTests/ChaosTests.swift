@@ -123,6 +123,7 @@ import Workloads
         let chaos = try Self.chaos(name, settings)
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         #expect(world.misnamed() == [], Self.reproduce(seed, name, settings))
+        #expect((world as? any TimerInspectable)?.misnamedTimers == [], Self.reproduce(seed, name, settings))
         sent.formUnion(world.sentKinds)
       }
       #expect(Set(entry.schema.messageKinds).subtracting(sent) == [], "\(name): never sent")

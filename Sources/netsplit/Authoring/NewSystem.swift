@@ -37,8 +37,8 @@ struct NewSystem: ParsableCommand {
 struct SystemCopy {
   static let model = Catalog.template
   private static let modelType = "TokenRing"
-  private static let modelPath = "Sources/Systems/Agreement/TokenRing.swift"
-  private static let modelTests = "Tests/SystemsTests/TokenRingTests.swift"
+  private static let modelPath = "Sources/Systems/SystemDesign/TokenRing.swift"
+  private static let modelTests = "Tests/SystemsTests/SystemDesign/TokenRingTests.swift"
   private static let catalog = "Sources/Systems/Catalog.swift"
   /// The chapter for systems that learners build. Its files have no numbers, because authors would have to
   /// agree on them.
