@@ -15,8 +15,10 @@ let cWarnings: [CSetting] = [.enableWarning("all"), .enableWarning("extra")]
 
 let package = Package(
   name: "netsplit",
+  platforms: [.macOS(.v15)],  // for Synchronization and Int128
   dependencies: [
-    .package(url: "https://github.com/apple/swift-argument-parser", from: "1.5.0")
+    .package(url: "https://github.com/apple/swift-argument-parser", from: "1.5.0"),
+    .package(url: "https://github.com/apple/swift-system", from: "1.4.0"),
   ],
   targets: [
     .target(name: "Engine", swiftSettings: crossModuleOptimized),
@@ -24,7 +26,7 @@ let package = Package(
     .target(name: "HistoryAnalysis", dependencies: ["Checkers", "Engine"]),
     .target(name: "Systems", dependencies: ["Engine"]),
     .target(name: "Workloads", dependencies: ["Engine"]),
-    .target(name: "Sessions", dependencies: ["Checkers", "Engine"]),
+    .target(name: "Sessions", dependencies: ["Checkers", "Engine", "Platform"]),
     .target(name: "Wording", dependencies: ["Sessions", "Engine"]),
     .target(name: "LessonTexts", plugins: ["EmbedLessons"]),
     .plugin(
@@ -35,28 +37,40 @@ let package = Package(
     .target(name: "Conditions", dependencies: ["Sessions", "Checkers", "Engine"]),
     .target(
       name: "Lessons",
-      dependencies: ["LessonTexts", "Conditions", "Sessions", "Engine"],
+      dependencies: ["LessonTexts", "Conditions", "Sessions", "Engine", "Platform"],
       swiftSettings: unoptimized),
     .target(name: "TUI", swiftSettings: crossModuleOptimized),
-    .target(name: "CMemory", cSettings: cWarnings),
-    .target(name: "CTerminal", cSettings: cWarnings, linkerSettings: [.linkedLibrary("ncursesw")]),
-    .target(name: "Curses", dependencies: ["TUI", "CTerminal"]),
+    .target(name: "CPlatform", cSettings: cWarnings),
+    .target(
+      name: "Platform",
+      dependencies: ["CPlatform", .product(name: "SystemPackage", package: "swift-system")]),
+    .target(
+      name: "CTerminal",
+      dependencies: ["CPlatform"],
+      cSettings: cWarnings,
+      linkerSettings: [
+        .linkedLibrary("ncursesw", .when(platforms: [.linux])),
+        .linkedLibrary("ncurses", .when(platforms: [.macOS])),
+      ]),
+    .target(name: "Curses", dependencies: ["TUI", "CTerminal", "Platform"]),
     .target(name: "Drawing", dependencies: ["TUI", "Wording", "Sessions", "Checkers", "Engine"]),
     .target(
       name: "App",
-      dependencies: ["Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Checkers", "Engine"],
+      dependencies: [
+        "Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Checkers", "Engine", "Platform",
+      ],
       swiftSettings: unoptimized),
     .target(
       name: "Console",
       dependencies: [
-        "Sessions", "Engine", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+        "Sessions", "Engine", "Platform", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       swiftSettings: unoptimized),
     .executableTarget(
       name: "netsplit-bench",
       dependencies: [
         "Workloads", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
-        "HistoryAnalysis", "Checkers", "Engine", "CMemory", "CTerminal",
+        "HistoryAnalysis", "Checkers", "Engine", "Platform",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       exclude: ["README.md", "textual_peer.py"],
@@ -65,15 +79,15 @@ let package = Package(
       name: "netsplit",
       dependencies: [
         "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions", "HistoryAnalysis",
-        "Checkers", "Engine", "CMemory", .product(name: "ArgumentParser", package: "swift-argument-parser"),
+        "Checkers", "Engine", "Platform", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       swiftSettings: unoptimized),
-    .target(name: "TestSupport", dependencies: ["CTerminal", "TUI"], path: "Tests/TestSupport"),
+    .target(name: "TestSupport", dependencies: ["TUI", "Platform"], path: "Tests/TestSupport"),
     .target(name: "Sampling", path: "Tests/Sampling"),
     // Unoptimized so that runtime traps keep their messages, which EndingTests looks for.
     .executableTarget(
       name: "terminal-probe",
-      dependencies: ["Curses", "TUI", "TestSupport"],
+      dependencies: ["Curses", "TUI", "TestSupport", "Platform"],
       path: "Tests/TerminalProbe",
       swiftSettings: unoptimized),
     .testTarget(name: "EngineTests", dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Engine"]),
@@ -95,7 +109,7 @@ let package = Package(
       name: "AppTests",
       dependencies: [
         "Sampling", "TestSupport", "App", "Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions",
-        "Workloads", "Systems", "Checkers", "Engine",
+        "Workloads", "Systems", "Checkers", "Engine", "Platform",
       ]),
     .testTarget(
       name: "EndToEndTests",

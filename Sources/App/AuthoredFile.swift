@@ -1,5 +1,5 @@
+import Platform
 import Sessions
-import FoundationEssentials
 import Lessons
 
 /// The file of a lesson that somebody writes while it is shown.
@@ -27,7 +27,7 @@ struct AuthoredFile: Sendable {
   }
 
   private static func stamp(of path: String) -> Stamp? {
-    let resolved = resolvedPath(path)
+    let resolved = FilePath(path).resolvingSymlinks().string
     guard let attributes = try? FileManager.default.attributesOfItem(atPath: resolved) else { return nil }
     return Stamp(
       modified: attributes[.modificationDate] as? Date,

@@ -1,5 +1,5 @@
+import Platform
 import Dispatch
-import Glibc
 import Synchronization
 
 /// Something that is worked out on a thread of its own, so that the screen goes on meanwhile.
@@ -13,10 +13,10 @@ final class BackgroundTask<Outcome: Sendable>: @unchecked Sendable {
 
   init(_ work: @escaping @Sendable (TaskProgress) -> Outcome) {
     // A thread of a pool would not do: tasks that nobody waits for any more could take all of them.
-    DetachedThread { [self] in
+    detachThread { [self] in
       outcome = work(progress)
       finished.signal()
-    }.start()
+    }
   }
 
   /// Returns the outcome once, or nil when it has not come within so long.
@@ -47,26 +47,4 @@ final class TaskProgress: Sendable {
   /// Whether anybody waits for the rest.
   var isAwaited: Bool { isWanted.load(ordering: .relaxed) }
   func abandon() { isWanted.store(false, ordering: .relaxed) }
-}
-
-/// A thread that nobody joins. Foundation has one, but would bring 40 MB of tables for languages with it.
-private final class DetachedThread: Sendable {
-  private let body: @Sendable () -> Void
-  init(_ body: @escaping @Sendable () -> Void) { self.body = body }
-
-  func start() {
-    var attributes = pthread_attr_t()
-    var thread = pthread_t()
-    pthread_attr_init(&attributes)
-    defer { pthread_attr_destroy(&attributes) }
-    pthread_attr_setstacksize(&attributes, 16 << 20)
-    pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
-    let run: @convention(c) (UnsafeMutableRawPointer?) -> UnsafeMutableRawPointer? = { pointer in
-      if let pointer { Unmanaged<DetachedThread>.fromOpaque(pointer).takeRetainedValue().body() }
-      return nil
-    }
-    let pointer = Unmanaged.passRetained(self).toOpaque()
-    // Where the system gives no more threads, the caller does the work itself.
-    if pthread_create(&thread, &attributes, run, pointer) != 0 { _ = run(pointer) }
-  }
 }

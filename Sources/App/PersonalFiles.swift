@@ -1,6 +1,5 @@
+import Platform
 import Engine
-import FoundationEssentials
-import Glibc
 import Lessons
 import Sessions
 
@@ -143,7 +142,7 @@ package struct PersonalFiles: Sendable {
 
   package var copied: String { path(of: .copied) }
   func keep(copied text: String) -> Bool {
-    (try? ProgressFile.replace(copied, with: text)) != nil
+    (try? FilePath(copied).replaceFile(with: text)) != nil
   }
 
   // MARK: Settings
@@ -175,39 +174,6 @@ extension Recording {
   }
 }
 
-/// A date and a time of day where the person lives.
-///
-/// The C library knows them without the language of the environment, which may be one that does not exist.
-struct LocalTime {
-  private let parts: tm
-  /// The days since the beginning of 1970. A clock that is before it counts as 0.
-  let dayNumber: Int
-
-  init(_ date: Date) {
-    var seconds = time_t(date.timeIntervalSince1970)
-    var parts = tm()
-    localtime_r(&seconds, &parts)
-    self.parts = parts
-    dayNumber = max(0, (seconds + parts.tm_gmtoff) / 86_400)
-  }
-  /// The beginning of a day.
-  init(dayNumber: Int) {
-    var seconds = time_t(dayNumber * 86_400)
-    var parts = tm()
-    gmtime_r(&seconds, &parts)
-    self.parts = parts
-    self.dayNumber = dayNumber
-  }
-  /// `2026-11-23`.
-  var day: String {
-    "\(parts.tm_year + 1900)-\(Self.padded(parts.tm_mon + 1))-\(Self.padded(parts.tm_mday))"
-  }
-  var hour: String { Self.padded(parts.tm_hour) }
-  var minute: String { Self.padded(parts.tm_min) }
-  var second: String { Self.padded(parts.tm_sec) }
-  private static func padded(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
-}
-
 /// What could not be read, with its place.
 package struct StoreError: Error, CustomStringConvertible {
   package let message: String
@@ -218,7 +184,7 @@ package struct StoreError: Error, CustomStringConvertible {
 /// program loses nothing. One program writes it at a time.
 package struct RecordingFile: Sendable {
   package let path: String
-  private let descriptor: Int32
+  private let descriptor: FileDescriptor
   /// In bytes: now, and when this program began to write.
   private var size = 0
   private var firstSize = 0
@@ -228,17 +194,21 @@ package struct RecordingFile: Sendable {
 
   /// Begins a recording; nil when the path is taken.
   init?(creating path: String, _ lines: [String]) throws(StoreError) {
-    descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0o600)
     self.path = path
-    if descriptor < 0, errno == EEXIST { return nil }
-    guard descriptor >= 0 else { throw failure }
-    _ = flock(descriptor, LOCK_EX | LOCK_NB)  // where there is no locking, the file is written all the same
+    do {
+      descriptor = try .open(
+        path, .writeOnly, options: [.create, .exclusiveCreate, .append, .closeOnExec],
+        permissions: .ownerReadWrite)
+    } catch Errno.fileExists {
+      return nil
+    } catch { throw StoreError(writing: path, error) }
+    try? descriptor.lock()  // Record even on a file system that has no locks.
     do {
       try append(lines)
       firstSize = size
     } catch {
       close()
-      unlink(path)  // without its first line it is no recording
+      FilePath(path).removeFile()  // It isn't a valid recording without its header.
       throw error
     }
   }
@@ -247,9 +217,13 @@ package struct RecordingFile: Sendable {
   /// writes it, or has written to it since `text` was read.
   package init?(continuing text: TextFile) throws(StoreError) {
     path = text.path
-    descriptor = open(path, O_WRONLY | O_APPEND | O_CLOEXEC | O_NONBLOCK)
-    guard descriptor >= 0 else { throw failure }
-    let isLocked = flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK
+    do {
+      descriptor = try .open(path, .writeOnly, options: [.append, .closeOnExec, .nonBlocking])
+    } catch { throw StoreError(writing: path, error) }
+    var isLocked = false
+    do {
+      try descriptor.lock()
+    } catch { isLocked = error == .wouldBlock }
     if isLocked || (try? TextFile(reading: path, mayBeCut: true)) != text {
       close()
       return nil
@@ -257,25 +231,25 @@ package struct RecordingFile: Sendable {
     let data = FileManager.default.contents(atPath: path) ?? Data()
     let whole = data.lastIndex(of: 0x0A).map { $0 + 1 } ?? 0
     size = whole
-    guard whole == data.count || ftruncate(descriptor, off_t(whole)) == 0 else { throw failure }
-  }
-
-  /// What the system has just refused.
-  private var failure: StoreError {
-    let reason = String(cString: strerror(errno))
-    return StoreError(message: "cannot write \(shownPath(path)): \(reason)")
+    do {
+      if whole < data.count { try descriptor.resize(to: Int64(whole)) }
+    } catch { throw StoreError(writing: path, error) }
   }
 
   package mutating func append(_ lines: [String]) throws(StoreError) {
     guard !lines.isEmpty else { return }
-    var bytes = Array((lines.joined(separator: "\n") + "\n").utf8)[...]
-    size += bytes.count
-    while !bytes.isEmpty {
-      let count = bytes.withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
-      if count < 0, errno == EINTR { continue }
-      guard count > 0 else { throw failure }
-      bytes = bytes.dropFirst(count)
-    }
+    let text = lines.joined(separator: "\n") + "\n"
+    size += text.utf8.count
+    do {
+      try descriptor.writeAll(text.utf8)
+    } catch { throw StoreError(writing: path, error) }
   }
-  package func close() { _ = Glibc.close(descriptor) }
+
+  package func close() { try? descriptor.close() }
+}
+
+extension StoreError {
+  fileprivate init(writing path: String, _ error: any Error) {
+    self.init(message: "cannot write \(shownPath(path)): \(error)")
+  }
 }

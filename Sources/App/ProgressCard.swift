@@ -1,10 +1,11 @@
+import Platform
 import Lessons
 
 /// What a learner has done, when, and with how many hints, as text that fits a message.
 package struct ProgressCard {
-  private let progress: Progress
+  private let progress: Lessons.Progress
   private let shelf: LessonShelf
-  package init(_ progress: Progress, of shelf: LessonShelf) {
+  package init(_ progress: Lessons.Progress, of shelf: LessonShelf) {
     self.progress = progress
     self.shelf = shelf
   }
@@ -27,7 +28,9 @@ package struct ProgressCard {
     return lines
   }
 
-  private var inLessons: [Progress.Answer] { progress.answers.filter { $0.occasion?.kind != .review } }
+  private var inLessons: [Lessons.Progress.Answer] {
+    progress.answers.filter { $0.occasion?.kind != .review }
+  }
 
   /// `5 of 7 done, 3 hints, 2026-11-23 to 2026-11-30`. The days are those of the first and the last answer.
   private func facts(of ids: [String]) -> String {

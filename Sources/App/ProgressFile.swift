@@ -1,6 +1,5 @@
+import Platform
 import Engine
-import FoundationEssentials
-import Glibc
 import Lessons
 import Sessions
 
@@ -122,43 +121,11 @@ package struct ProgressFile: Sendable {
   // MARK: Writing
 
   private func write(_ outcome: inout Outcome) {
+    let target = FilePath(path).resolvingSymlinks()
     do {
-      try ProgressFile.replace(resolvedPath(path), with: outcome.progress.text)
+      try target.replaceFile(with: outcome.progress.text)
       outcome.isWritten = true
-    } catch { outcome.problem = "Progress could not be saved: \(error)." }
-  }
-
-  /// Writes beside the file, has it on the disk, and then takes its place.
-  static func replace(_ path: String, with text: String) throws {
-    func check(_ status: Int32) throws {
-      guard status < 0 else { return }
-      throw StoreError(message: "\(shownPath(path)): \(String(cString: strerror(errno)))")
-    }
-    let beside = path + ".new"
-    // What lies there is of a program that was killed, or a link that leads to another file.
-    unlink(beside)
-    let file = open(beside, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-    try check(file)
-    do {
-      defer { close(file) }
-      var bytes = Array(text.utf8)[...]
-      while !bytes.isEmpty {
-        let count = bytes.withUnsafeBytes { Glibc.write(file, $0.baseAddress, $0.count) }
-        if count < 0, errno == EINTR { continue }
-        try check(count < 0 ? -1 : 0)
-        bytes = bytes.dropFirst(count)
-      }
-      try check(fsync(file))
-    } catch {
-      unlink(beside)
-      throw error
-    }
-    try check(rename(beside, path))
-    let folder = open(parentFolder(of: path), O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    guard folder >= 0 else { return }
-    // That the new name lasts is worth asking for; where a folder cannot be synced, there is no more to do.
-    _ = fsync(folder)
-    close(folder)
+    } catch { outcome.problem = "Progress could not be saved: \(shownPath(target.string)): \(error)." }
   }
 
   // MARK: The lock
@@ -169,13 +136,19 @@ package struct ProgressFile: Sendable {
   /// Does something while no other program does; nil where another one does not let go, as one that was
   /// stopped. Where there is no locking it is done all the same: the file is replaced as a whole.
   private func locked<Value>(_ act: () -> Value) -> Value? {
-    let lock = open(path + ".lock", O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
-    guard lock >= 0 else { return act() }
-    defer { close(lock) }
+    let lockFile = try? FileDescriptor.open(
+      path + ".lock", .readWrite, options: [.create, .closeOnExec, .noFollow], permissions: .ownerReadWrite)
+    guard let lockFile else { return act() }
+    defer { try? lockFile.close() }
     for _ in 0..<ProgressFile.patience {
-      if flock(lock, LOCK_EX | LOCK_NB) == 0 { return act() }
-      guard errno == EWOULDBLOCK || errno == EINTR else { return act() }
-      usleep(1000)
+      do {
+        try lockFile.lock()
+        return act()
+      } catch .wouldBlock, .interrupted {
+        sleepThread(for: .milliseconds(1))
+      } catch {
+        return act()
+      }
     }
     return nil
   }

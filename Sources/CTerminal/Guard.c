@@ -2,13 +2,13 @@
 // there. Signal handlers may call only async-signal-safe functions. So the bytes to send are prepared when
 // the screen opens.
 #define _GNU_SOURCE
+#include "CPlatform.h"
 #include "Parts.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -51,6 +51,19 @@ void ct_guard_restore(void) {
   ct_replay_errors();
 }
 
+/// Whether returning from the handler triggers the signal again. A real fault does, which lets the previous
+/// handler (Swift's backtrace) see the original fault.
+static bool repeats_on_return(int number, const siginfo_t *info) {
+#ifdef __APPLE__
+  // Darwin's si_code doesn't reliably distinguish a fault from kill(2), and raising a fault again is safe.
+  (void)number;
+  (void)info;
+  return false;
+#else
+  return info->si_code > 0 && number != SIGTRAP && number != SIGABRT && number != SIGQUIT;
+#endif
+}
+
 static void on_fatal(int number, siginfo_t *info, void *context) {
   (void)context;
   int saved = errno;
@@ -58,10 +71,7 @@ static void on_fatal(int number, siginfo_t *info, void *context) {
   for (int i = 0; i < fatal_count; i++) {
     if (fatal_signals[i] == number) sigaction(number, &previous[i], NULL);
   }
-  // A fault happens again when we return, and then the previous handler (Swift's backtrace) sees the original
-  // fault. Other signals do not repeat, so they are raised again.
-  bool happens_again = info->si_code > 0 && number != SIGTRAP && number != SIGABRT && number != SIGQUIT;
-  if (!happens_again) raise(number);
+  if (!repeats_on_return(number, info)) raise(number);
   errno = saved;
 }
 
@@ -106,7 +116,7 @@ void ct_capture_errors(const char *log_path) {
     close(file);
     file = -1;
   }
-  if (file < 0) file = memfd_create("standard error", MFD_CLOEXEC);
+  if (file < 0) file = platform_open_anonymous_file("stderr");
   if (file < 0) return;
   int real = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 3);
   if (real < 0) {

@@ -2,13 +2,13 @@
 // users see as tearing, so it writes the frame into memory first. The output never blocks: what the terminal
 // does not accept is kept, and there is no next frame until it is sent.
 #define _GNU_SOURCE
+#include "CPlatform.h"
 #include "Parts.h"
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 static int terminal = -1; // frames are sent here
@@ -69,7 +69,7 @@ static int open_terminal(void) {
 FILE *ct_output_open(void) {
   terminal = open_terminal();
   canvas = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
-  memory = memfd_create("frame", MFD_CLOEXEC);
+  memory = platform_open_anonymous_file("frame");
   if (terminal < 0 || canvas < 0 || memory < 0) return NULL;
   unsent.count = aside.count = sent = 0;
   synchronizes = false;
@@ -119,7 +119,10 @@ bool ct_output_flush(int milliseconds) {
 
 /// Redirects all further output of ncurses into memory. Set the terminal's modes before, because ncurses has
 /// no terminal after this.
-void ct_output_collect(void) { dup3(memory, canvas, O_CLOEXEC); }
+void ct_output_collect(void) {
+  dup2(memory, canvas);
+  fcntl(canvas, F_SETFD, FD_CLOEXEC);
+}
 
 /// The number of bytes that ncurses has written since the last frame. The file may have old bytes behind
 /// them. Keeping its pages costs less than to free them for every frame.

@@ -61,6 +61,26 @@ static int terminal_color(int index) {
   return levels[cube / 36] << 16 | levels[cube / 6 % 6] << 8 | levels[cube % 6];
 }
 
+#ifdef __APPLE__
+// macOS ships ncurses 6.0, which has no extended colors: a cell can only refer to 256 pairs, and a color is
+// a palette index, never an RGB value.
+static bool define_pair(int pair, int foreground, int background) {
+  return pair < 256 && init_pair((short)pair, (short)foreground, (short)background) != ERR;
+}
+
+static void set_cell(cchar_t *cell, const wchar_t *text, attr_t attributes, int pair) {
+  setcchar(cell, text, attributes, (short)pair, NULL);
+}
+#else
+static bool define_pair(int pair, int foreground, int background) {
+  return init_extended_pair(pair, foreground, background) != ERR;
+}
+
+static void set_cell(cchar_t *cell, const wchar_t *text, attr_t attributes, int pair) {
+  setcchar(cell, text, attributes, 0, &pair);
+}
+#endif
+
 /// The number of the colour pair; 0, the terminal's default colours, when no pair is left.
 static int pair_for(int foreground, int background) {
   if (!in_color || (foreground < 0 && background < 0)) return 0;
@@ -71,7 +91,7 @@ static int pair_for(int foreground, int background) {
   if (pairs[slot].colors == colors) return pairs[slot].pair;
   if (pair_count + 1 >= COLOR_PAIRS || pair_count + 1 >= pair_slots) return 0;
   int front = terminal_color(foreground), back = terminal_color(background);
-  if (init_extended_pair(pair_count + 1, front, back) == ERR) return 0;
+  if (!define_pair(pair_count + 1, front, back)) return 0;
   pair_count++;
   pairs[slot] = (pair_slot){colors, pair_count};
   return pair_count;
@@ -284,7 +304,7 @@ void ct_put(int column, int row, const ct_cell *cells, int count) {
     }
     int pair = pair_for(cells[i].foreground, cells[i].background);
     wchar_t text[2] = {(wchar_t)cells[i].scalar, 0};
-    setcchar(&row_buffer[i], text, attributes_of(cells[i].attributes), 0, &pair);
+    set_cell(&row_buffer[i], text, attributes_of(cells[i].attributes), pair);
   }
   mvadd_wchnstr(row, column, row_buffer, count);
 }

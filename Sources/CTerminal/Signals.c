@@ -55,7 +55,11 @@ static void set_handler(int number, struct sigaction *old) {
 }
 
 bool ct_signals_catch(void) {
-  if (pipe2(wake_pipe, O_CLOEXEC | O_NONBLOCK) != 0) return false;
+  if (pipe(wake_pipe) != 0) return false;
+  for (int end = 0; end < 2; end++) {
+    fcntl(wake_pipe[end], F_SETFD, FD_CLOEXEC);
+    fcntl(wake_pipe[end], F_SETFL, O_NONBLOCK);
+  }
   stop_signal = stop_delivered = resized = suspend_wanted = 0;
   for (int i = 0; i < caught_count; i++) set_handler(caught[i], &previous[i]);
   return true;
@@ -108,14 +112,4 @@ void ct_signals_stop_group(void) {
   kill(0, SIGTSTP);
   sigaction(SIGTSTP, &ours, NULL);
   suspend_wanted = resized = 0;
-}
-
-_Noreturn void ct_die_by(int number) {
-  sigset_t only;
-  sigemptyset(&only);
-  sigaddset(&only, number);
-  signal(number, SIG_DFL);
-  sigprocmask(SIG_UNBLOCK, &only, NULL);
-  raise(number);
-  _exit(128 + number);
 }

@@ -1,5 +1,5 @@
+import Platform
 import Engine
-import FoundationEssentials
 import Sessions
 
 /// Prints JSON with sorted keys, so that equal results are equal texts.

@@ -1,20 +1,26 @@
-import Glibc
+import Platform
 import Sessions
 
 /// Prepares the standard streams. Call it before anything is opened or printed.
 package func prepareStreams() {
-  // A file that is opened must not get the number of a closed stream, because then messages would go into it.
-  // These descriptors refuse what the stream is for, as a closed one does.
-  for (number, mode) in [(STDIN_FILENO, O_WRONLY), (STDOUT_FILENO, O_RDONLY), (STDERR_FILENO, O_RDONLY)]
-  where fcntl(number, F_GETFD) < 0 { _ = open("/dev/null", mode) }
-  // A limit on the size of files is then an error of the write, which says so.
-  signal(SIGXFSZ, SIG_IGN)
+  // If a standard stream is closed, the next file we open would take its number and receive our messages.
+  // Fill the gap with /dev/null, opened in the wrong direction so that using the stream still fails.
+  let placeholders: [(FileDescriptor, FileDescriptor.AccessMode)] = [
+    (.standardInput, .writeOnly), (.standardOutput, .readOnly), (.standardError, .readOnly),
+  ]
+  for (stream, mode) in placeholders where !stream.isOpen {
+    _ = try? FileDescriptor.open("/dev/null", mode)
+  }
+  // Exceeding the file size limit then fails the write, which we can report, instead of killing us.
+  Signal.fileSizeLimitExceeded.ignore()
 }
 
 /// Prints a line at once, even when standard output is a file, so that somebody can follow it. When it cannot
 /// be written, the program ends: its output would have a hole.
 package func say(_ line: String = "", ending: String = "\n") {
-  if !write(line + ending, to: STDOUT_FILENO) { endWithoutOutput() }
+  do {
+    try FileDescriptor.standardOutput.writeAllBlocking(line + ending)
+  } catch { exitAfterOutputFailure(error) }
 }
 
 /// Prints a message on standard error. It may quote arguments, file names or the environment, so it goes
@@ -22,7 +28,9 @@ package func say(_ line: String = "", ending: String = "\n") {
 package func warn(_ message: String) { writeToStandardError(printable(message) + "\n") }
 
 /// Writes to standard error without removing escape sequences. Use it only for the program's own text.
-package func writeToStandardError(_ text: String) { _ = write(text, to: STDERR_FILENO) }
+package func writeToStandardError(_ text: String) {
+  try? FileDescriptor.standardError.writeAllBlocking(text)
+}
 
 /// Returns the text with its line breaks, but with no other character that a terminal would act on.
 package func printable(_ text: String) -> String {
@@ -31,33 +39,15 @@ package func printable(_ text: String) -> String {
 }
 
 /// Writes out what the standard library still holds back of `print`. Call it before the program ends.
-package func finishOutput() { if fflush(nil) != 0 { endWithoutOutput() } }
-
-/// Returns whether all of the text is written. If not, `errno` says why.
-private func write(_ text: String, to descriptor: Int32) -> Bool {
-  var bytes = Array(text.utf8)[...]
-  while !bytes.isEmpty {
-    let count = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-    if count < 0, errno == EAGAIN {
-      // Another program that shares the terminal or pipe has made it non-blocking.
-      var output = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-      poll(&output, 1, -1)
-    } else if count < 0, errno != EINTR {
-      return false
-    }
-    bytes = bytes.dropFirst(max(0, count))
-  }
-  return true
+package func finishOutput() {
+  do {
+    try CurrentProcess.flushOutput()
+  } catch { exitAfterOutputFailure(error) }
 }
 
-private func endWithoutOutput() -> Never {
-  let reason = errno
-  if reason == EPIPE {
-    // Whoever read has seen enough, as `head` has. Programs end by this signal then, even if it was ignored.
-    signal(SIGPIPE, SIG_DFL)
-    raise(SIGPIPE)
-  }
-  warn("netsplit: can't write to standard output: \(String(cString: strerror(reason)))")
-  // Buffers that cannot be written are left as they are.
-  _exit(ExitStatus.cannotOpen.rawValue)
+private func exitAfterOutputFailure(_ error: any Error) -> Never {
+  // The reader has seen enough, like `head`. Exit quietly with SIGPIPE, even if our parent ignored it.
+  if error as? Errno == .brokenPipe { Signal.brokenPipe.raiseWithDefaultAction() }
+  warn("netsplit: can't write to standard output: \(error)")
+  CurrentProcess.exitImmediately(status: ExitStatus.cannotOpen.rawValue)
 }

@@ -1,5 +1,5 @@
+import Platform
 import CTerminal
-import Glibc
 import TUI
 
 /// Why the screen cannot be opened.
@@ -105,9 +105,6 @@ package struct CursesTerminal: Terminal {
     ct_close()
   }
 
-  /// Ends the process by `signal`, as if the program had not caught it. Call `close` first.
-  package static func die(by signal: Int32) -> Never { ct_die_by(signal) }
-
   /// The output so far: frames that changed something, calls of write(2), and bytes.
   package var traffic: (frames: Int, writes: Int, bytes: Int) {
     let sent = ct_sent()
@@ -138,7 +135,7 @@ package struct CursesTerminal: Terminal {
       return .terminated(Int32(event.code))
     default:
       // Without a limit, this happens only when the terminal is gone and the program has not ended.
-      return limit == nil ? .terminated(SIGHUP) : nil
+      return limit == nil ? .terminated(Signal.hangUp.rawValue) : nil
     }
   }
 

@@ -1,5 +1,5 @@
+import Platform
 import Engine
-import Glibc
 
 /// A text from a file, after a check that it has no characters that could control a terminal.
 package struct TextFile: Equatable, Sendable {
@@ -25,8 +25,7 @@ package struct TextFile: Equatable, Sendable {
   /// for ever. A path where nothing is passes.
   /// - Throws: `cannotOpen`.
   package static func requireRegularFile(_ path: String) throws(TextFileError) {
-    var status = stat()
-    guard stat(path, &status) == 0, status.st_mode & S_IFMT != S_IFREG else { return }
+    guard let metadata = FilePath(path).metadata, !metadata.isRegularFile else { return }
     throw .cannotOpen(path, reason: "it's a pipe, device or directory, not a regular file")
   }
 
@@ -39,8 +38,7 @@ package struct TextFile: Equatable, Sendable {
 
   /// Reads the lines that begin within the last `mostBytes` bytes of a file.
   package init(readingTailOf path: String, mostBytes: Int = 65_536) throws(TextFileError) {
-    var status = stat()
-    let offset = stat(path, &status) == 0 ? max(0, Int(status.st_size) - mostBytes) : 0
+    let offset = max(0, (FilePath(path).metadata?.size ?? 0) - mostBytes)
     var bytes = try TextFile.head(of: path, from: offset, mostBytes: mostBytes).bytes
     if offset > 0, let end = bytes.firstIndex(of: 0x0A) { bytes.removeSubrange(...end) }
     try self.init(bytes, path: path, mayBeCut: true)
@@ -98,24 +96,22 @@ package struct TextFile: Equatable, Sendable {
     of path: String, from offset: Int = 0, mostBytes: Int
   ) throws(TextFileError) -> (bytes: [UInt8], isWhole: Bool) {
     guard !path.utf8.contains(0) else { throw .cannotOpen(path, reason: "its name contains a null byte") }
-    // Opening a named pipe must not wait for its writer, but reading from it may wait.
-    let file = path == "-" ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    guard file >= 0 else { throw .cannotOpen(path, reason: String(cString: strerror(errno))) }
-    defer { close(file) }
-    _ = fcntl(file, F_SETFL, fcntl(file, F_GETFL) & ~O_NONBLOCK)
-    if offset > 0 { lseek(file, off_t(offset), SEEK_SET) }
-    var bytes: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 65_536)
-    while bytes.count <= mostBytes {
-      let count = read(file, &buffer, buffer.count)
-      if count == 0 { return (bytes, true) }
-      if count < 0 {
-        if errno == EINTR { continue }
-        throw .cannotOpen(path, reason: String(cString: strerror(errno)))
+    do {
+      // Don't wait for a named pipe's writer when opening it, only when reading.
+      let file: FileDescriptor =
+        path == "-"
+        ? try .standardInput.duplicate() : try .open(path, .readOnly, options: [.closeOnExec, .nonBlocking])
+      defer { try? file.close() }
+      file.makeBlocking()
+      if offset > 0 { _ = try? file.seek(offset: Int64(offset), from: .start) }
+      var bytes: [UInt8] = []
+      while bytes.count <= mostBytes {
+        let chunk = try file.read(upTo: 65_536)
+        if chunk.isEmpty { return (bytes, true) }
+        bytes += chunk
       }
-      bytes += buffer[..<count]
-    }
-    return (Array(bytes[..<mostBytes]), false)
+      return (Array(bytes[..<mostBytes]), false)
+    } catch { throw .cannotOpen(path, reason: "\(error)") }
   }
 }
 
@@ -124,15 +120,11 @@ extension TextFile {
   ///
   /// - Throws: `exists`, `cannotWrite`.
   package static func create(_ path: String, _ text: String) throws(TextFileError) {
-    guard !path.utf8.contains(0) else { throw .cannotWrite(path, reason: "its name contains a null byte") }
-    let file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o644)
-    guard file >= 0 else {
-      throw errno == EEXIST ? .exists(path) : .cannotWrite(path, reason: String(cString: strerror(errno)))
-    }
+    let file = try openForWriting(path, options: .exclusiveCreate)
     do {
       try fill(file, path, text)
     } catch {
-      unlink(path)  // half a file would be in the way of the next try
+      FilePath(path).removeFile()  // A partial file would block the next attempt.
       throw error
     }
   }
@@ -142,25 +134,30 @@ extension TextFile {
   ///
   /// - Throws: `cannotWrite`.
   package static func write(_ path: String, _ text: String) throws(TextFileError) {
-    guard !path.utf8.contains(0) else { throw .cannotWrite(path, reason: "its name contains a null byte") }
-    let file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOCTTY, 0o644)
-    guard file >= 0 else { throw .cannotWrite(path, reason: String(cString: strerror(errno))) }
+    let file = try openForWriting(path, options: [.truncate, .noControllingTerminal])
     try fill(file, path, text)
   }
 
-  /// Writes the text and closes the file. Some disks report only then that they are full.
-  private static func fill(_ file: Int32, _ path: String, _ text: String) throws(TextFileError) {
-    var rest = Array(text.utf8)[...]
-    while !rest.isEmpty {
-      let count = rest.withUnsafeBytes { Glibc.write(file, $0.baseAddress, $0.count) }
-      if count < 0, errno != EINTR {
-        let reason = String(cString: strerror(errno))
-        close(file)
-        throw .cannotWrite(path, reason: reason)
-      }
-      rest = rest.dropFirst(max(0, count))
-    }
-    guard close(file) == 0 else { throw .cannotWrite(path, reason: String(cString: strerror(errno))) }
+  private static func openForWriting(
+    _ path: String, options: FileDescriptor.OpenOptions
+  ) throws(TextFileError) -> FileDescriptor {
+    guard !path.utf8.contains(0) else { throw .cannotWrite(path, reason: "its name contains a null byte") }
+    do {
+      // The path stays a string, because `FilePath` would drop a trailing slash. Opening a named pipe waits
+      // for its reader, so let a signal interrupt it.
+      return try .open(
+        path, .writeOnly, options: options.union([.create, .closeOnExec]), permissions: .worldReadable,
+        retryOnInterrupt: false)
+    } catch Errno.fileExists {
+      throw .exists(path)
+    } catch { throw .cannotWrite(path, reason: "\(error)") }
+  }
+
+  /// Writes the text and closes the file. Some file systems only report a full disk on close.
+  private static func fill(_ file: FileDescriptor, _ path: String, _ text: String) throws(TextFileError) {
+    do {
+      _ = try file.closeAfter { try file.writeAll(text.utf8) }
+    } catch { throw .cannotWrite(path, reason: "\(error)") }
   }
 }
 
@@ -272,16 +269,4 @@ func firstInvalidByte(_ bytes: ArraySlice<UInt8>) -> Int? {
     index += length
   }
   return nil
-}
-
-/// The path without symbolic links; the path itself if there is no such file.
-package func resolvedPath(_ path: String) -> String {
-  guard let resolved = realpath(path, nil) else { return path }
-  defer { free(resolved) }
-  return String(cString: resolved)
-}
-
-/// The path without its last name; empty if it has only one.
-package func parentFolder(of path: String) -> String {
-  (path.hasPrefix("/") ? "/" : "") + path.split(separator: "/").dropLast().joined(separator: "/")
 }

@@ -47,14 +47,12 @@ package struct PlacedCell: Sendable {
 /// A set of canvas rows in 256 bits. Rows that are 256 apart share a bit. So `contains` may be true for a row
 /// that was never inserted, but it is never false for one that was.
 package struct RowSet: Sendable {
-  private var bits: InlineArray<4, UInt64>
+  private var bits: SIMD4<UInt64>
   package static let none = RowSet(bits: .init(repeating: 0))
   package static let all = RowSet(bits: .init(repeating: .max))
   package func contains(_ row: Int) -> Bool { bits[row >> 6 & 3] &>> UInt64(row & 63) & 1 == 1 }
   package mutating func insert(_ row: Int) { bits[row >> 6 & 3] |= 1 &<< UInt64(row & 63) }
-  package mutating func formUnion(_ other: RowSet) {
-    for index in bits.indices { bits[index] |= other.bits[index] }
-  }
+  package mutating func formUnion(_ other: RowSet) { bits |= other.bits }
 }
 
 /// The grid of cells on which everything is drawn. Drawing outside of it, or outside of `clip`,

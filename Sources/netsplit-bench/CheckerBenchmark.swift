@@ -1,8 +1,8 @@
+import Platform
 import HistoryAnalysis
 import Checkers
 import ArgumentParser
 import Console
-import Glibc
 import Sessions
 
 /// Times the linearizability search alone, without parsing or explanations.
@@ -50,15 +50,11 @@ struct CheckerBenchmark: ParsableCommand {
 
   private func run(_ peer: String) throws -> Int {
     let words = ([peer] + files).map { "'" + $0.replacing("'", with: #"'\''"#) + "'" }
-    guard access(peer, X_OK) == 0,
-      let output = popen((peer.contains("/") ? "" : "./") + words.joined(separator: " "), "r")
+    let command = (peer.contains("/") ? "" : "./") + words.joined(separator: " ")
+    guard FileManager.default.isExecutableFile(atPath: peer), let text = try? output(ofShellCommand: command)
     else {
       throw ExitStatus.cannotOpen.error("--peer \(shownPath(peer)): can't be run")
     }
-    defer { pclose(output) }
-    var bytes: [UInt8] = []
-    while let byte = UInt8(exactly: fgetc(output)) { bytes.append(byte) }
-    let text = String(decoding: bytes, as: UTF8.self)
     let field = text.split(whereSeparator: \.isWhitespace).first { $0.hasPrefix("total_us=") }
     guard let microseconds = field.flatMap({ Int($0.dropFirst("total_us=".count)) }) else {
       throw ExitStatus.badInput.error("--peer \(shownPath(peer)): expected total_us=N in its output")

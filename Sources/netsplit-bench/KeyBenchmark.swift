@@ -1,3 +1,4 @@
+import Platform
 import App
 import ArgumentParser
 import Drawing
@@ -77,10 +78,10 @@ struct KeyBenchmark: ParsableCommand {
 
   private static func measure(_ name: String, _ app: App, _ act: (inout App) -> Void) -> Timing {
     var app = app
-    let start = processTime()
+    let start = CurrentProcess.cpuTime
     act(&app)
-    let worked = processTime()
+    let worked = CurrentProcess.cpuTime
     _ = app.frame(size)
-    return Timing(name: name, work: worked - start, frame: processTime() - worked)
+    return Timing(name: name, work: worked - start, frame: CurrentProcess.cpuTime - worked)
   }
 }

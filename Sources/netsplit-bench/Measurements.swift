@@ -1,4 +1,4 @@
-import Glibc
+import Platform
 
 func seconds(_ time: Duration) -> Double {
   time / .seconds(1)
@@ -18,7 +18,5 @@ func median<Number: Comparable>(_ numbers: some Collection<Number>) -> Number {
 
 /// The peak resident memory of this process so far.
 func peakResidentMegabytes() -> Int {
-  var usage = rusage()
-  getrusage(__rusage_who_t(RUSAGE_SELF.rawValue), &usage)
-  return usage.ru_maxrss / 1_024
+  CurrentProcess.peakResidentBytes >> 20
 }

@@ -1,5 +1,5 @@
+import Platform
 import ArgumentParser
-import CMemory
 import Console
 
 /// The benchmarks. The README in this folder explains them and records past results.
@@ -16,7 +16,7 @@ struct NetsplitBench: ParsableCommand {
 
   static func main() {
     // Set up the process as netsplit does, so that the results apply to it.
-    keep_memory()
+    CurrentProcess.keepFreedMemory()
     prepareStreams()
     main(nil)
   }

@@ -1,12 +1,10 @@
+import Platform
 import App
 import ArgumentParser
-import CTerminal
 import Console
 import Curses
 import Drawing
 import Engine
-import FoundationEssentials
-import Glibc
 import Lessons
 import Sessions
 import Systems
@@ -29,7 +27,7 @@ struct ScreenBenchmark: ParsableCommand {
   private static let keys = 400
 
   func run() throws {
-    let folder = FileManager.default.temporaryDirectory.appending(path: "netsplit-bench-\(getpid())").path
+    let folder = FileManager.default.temporaryDirectory.appending(path: "netsplit-bench-\(UUID())").path
     try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let report = folder + "/report"
@@ -81,7 +79,7 @@ struct ScreenBenchmark: ParsableCommand {
     }.joined()
   }
 
-  private var program: String { "/proc/self/exe" }
+  private var program: String { CurrentProcess.executable?.string ?? CommandLine.arguments[0] }
 
   /// The `netsplit` executable from the same build.
   private var netsplit: String {
@@ -145,7 +143,7 @@ struct ScreenBenchmarkChild: ParsableCommand {
   private func show(_ app: inout App, on terminal: inout MeasuredTerminal) throws {
     app.tick(.milliseconds(33))
     let frame = app.frame(terminal.size)
-    while !terminal.show(frame) { usleep(100) }
+    while !terminal.show(frame) { sleepThread(for: .microseconds(100)) }
   }
 
   /// Five nodes and two clients. The delays keep about thirty messages in flight.
@@ -173,7 +171,7 @@ private struct MeasuredTerminal: Terminal {
   /// Starts a new measurement.
   mutating func begin() {
     frames = 0
-    start = (processTime(), terminal.traffic.writes, terminal.traffic.bytes)
+    start = (CurrentProcess.cpuTime, terminal.traffic.writes, terminal.traffic.bytes)
   }
 
   init(_ terminal: CursesTerminal) { self.terminal = terminal }
@@ -184,7 +182,7 @@ private struct MeasuredTerminal: Terminal {
     let isShown = terminal.show(canvas)
     guard isShown, !isOver else { return isShown }
     frames += 1
-    processorTime = processTime() - start.time
+    processorTime = CurrentProcess.cpuTime - start.time
     traffic = (terminal.traffic.writes - start.writes, terminal.traffic.bytes - start.bytes)
     return true
   }
@@ -199,65 +197,52 @@ private struct MeasuredTerminal: Terminal {
   mutating func suspend() { terminal.suspend() }
 }
 
-func processTime(_ clock: clockid_t = CLOCK_PROCESS_CPUTIME_ID) -> Duration {
-  var time = timespec()
-  clock_gettime(clock, &time)
-  return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
-}
-
 /// A program on a pseudo-terminal. This end drains its output and answers queries as xterm would.
 private struct BenchTerminal {
-  private let descriptor: Int32
-  private let process: pid_t
+  private let process: TerminalProcess
   private var received = 0
   /// The end of the program's last output.
   private(set) var outputTail = ""
 
   init(_ path: String, _ arguments: [String], size: Size, state: String) throws {
-    var child: pid_t = 0
     let environment = [
-      "TERM=xterm-256color", "LANG=C.UTF-8", "PATH=/usr/bin:/bin", "XDG_STATE_HOME=\(state)",
-      "XDG_CONFIG_HOME=\(state)",
+      "TERM": "xterm-256color", "LANG": "C.UTF-8", "PATH": "/usr/bin:/bin", "XDG_STATE_HOME": state,
+      "XDG_CONFIG_HOME": state,
     ]
-    var argv = ([path] + arguments).map { strdup($0) } + [nil]
-    var envp = environment.map { strdup($0) } + [nil]
-    descriptor = ct_pty_spawn(path, &argv, &envp, Int32(size.width), Int32(size.height), &child)
-    for text in argv + envp { free(text) }
-    process = child
-    guard descriptor >= 0 else { throw ExitStatus.cannotOpen.error("can't open a pseudo-terminal") }
+    do {
+      process = try TerminalProcess(
+        [path] + arguments, environment: environment, columns: size.width, rows: size.height)
+    } catch { throw ExitStatus.cannotOpen.error("can't open a pseudo-terminal") }
   }
 
-  func type(_ text: String) { _ = write(descriptor, text, text.utf8.count) }
+  func type(_ text: String) { _ = try? process.terminal.writeAll(text.utf8) }
 
   /// The time from a key press to the first output it causes.
   mutating func latency(of key: String) -> Duration {
     let clock = ContinuousClock()
     let start = clock.now
     type(key)
-    take(within: 1_000)
+    take(within: .seconds(1))
     let time = clock.now - start
-    while take(within: 2) {}
+    while take(within: .milliseconds(2)) {}
     return time
   }
 
   mutating func read(for span: Duration) {
     let clock = ContinuousClock()
     let end = clock.now + span
-    while clock.now < end { take(within: Int32(max(1, seconds(end - clock.now) * 1_000))) }
+    while clock.now < end { take(within: end - clock.now) }
   }
   mutating func read(atLeast count: Int) {
-    while received < count, take(within: 5_000) {}
+    while received < count, take(within: .seconds(5)) {}
   }
 
   @discardableResult
-  private mutating func take(within milliseconds: Int32) -> Bool {
-    var source = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-    guard poll(&source, 1, milliseconds) > 0 else { return false }
-    var buffer = [UInt8](repeating: 0, count: 65_536)
-    let count = Glibc.read(descriptor, &buffer, buffer.count)
-    guard count > 0 else { return false }
-    let piece = buffer[..<count]
-    received += count
+  private mutating func take(within timeout: Duration) -> Bool {
+    guard process.terminal.isReadable(within: timeout),
+      let piece = try? process.terminal.read(upTo: 65_536), !piece.isEmpty
+    else { return false }
+    received += piece.count
     outputTail = String(String(decoding: piece, as: UTF8.self).suffix(160))
     // Programs ask for the terminal type before they draw, and would stall without an answer.
     if String(decoding: piece, as: UTF8.self).contains("\u{1B}[c") { type("\u{1B}[?62;22c") }
@@ -265,15 +250,11 @@ private struct BenchTerminal {
   }
 
   /// The processor time that the program has used so far.
-  var processorTime: Duration {
-    var clock = clockid_t()
-    return clock_getcpuclockid(process, &clock) == 0 ? processTime(clock) : .zero
-  }
+  var processorTime: Duration { process.cpuTime ?? .zero }
 
   mutating func waitForEnd() {
-    while take(within: 2_000) {}
-    var status: Int32 = 0
-    waitpid(process, &status, 0)
-    close(descriptor)
+    while take(within: .seconds(2)) {}
+    process.waitUntilExit()
+    try? process.terminal.close()
   }
 }

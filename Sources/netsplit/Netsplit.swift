@@ -1,7 +1,6 @@
+import Platform
 import ArgumentParser
-import CMemory
 import Console
-import Glibc
 
 @main
 struct Netsplit: ParsableCommand {
@@ -24,7 +23,7 @@ struct Netsplit: ParsableCommand {
   /// Parses the arguments and runs the subcommand. Error messages quote the user's input, so we strip
   /// control characters that a terminal would interpret.
   static func main() {
-    keep_memory()
+    CurrentProcess.keepFreedMemory()
     prepareStreams()
     do {
       let names = configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"]

@@ -1,3 +1,4 @@
+import Platform
 import Engine
 import Foundation
 import Sampling

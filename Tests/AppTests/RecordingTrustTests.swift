@@ -1,3 +1,4 @@
+import Platform
 import Drawing
 import Engine
 import Foundation
@@ -179,7 +180,7 @@ import Testing
   /// Leaves the lesson in the step `try` after a setting and a crash, and returns the recording's path.
   private func recordLesson() throws -> String {
     try FileManager.default.createDirectory(
-      atPath: parentFolder(of: lessonPath), withIntermediateDirectories: true)
+      atPath: FilePath(lessonPath).removingLastComponent().string, withIntermediateDirectories: true)
     try Self.lesson.write(toFile: lessonPath, atomically: true, encoding: .utf8)
     var app = appWithLesson()
     try app.open(lesson: "edited", step: "try")

@@ -99,7 +99,8 @@ import Testing
   @Test(.long) func `every sign on the screens is one column wide for the C library too`() throws {
     let name = try #require(dlsym(nil, "wcwidth"))
     let columns = unsafeBitCast(name, to: (@convention(c) (Int32) -> Int32).self)
-    let locale = try #require(newlocale(LC_CTYPE_MASK, "C.UTF-8", nil))
+    let locale = try #require(
+      newlocale(LC_CTYPE_MASK, "C.UTF-8", nil) ?? newlocale(LC_CTYPE_MASK, "en_US.UTF-8", nil))
     let before = uselocale(locale)
     defer {
       uselocale(before)

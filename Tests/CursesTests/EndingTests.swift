@@ -1,4 +1,3 @@
-import Glibc
 import TUI
 import TestSupport
 import Testing
@@ -127,7 +126,7 @@ import Testing
 
   @Test func `a stop that the program did not see is mended when it goes on`() throws {
     let (shell, modes) = try underShell("PROBE; echo stopped; read go; fg")
-    let probe = try #require(try shell.child())
+    let probe = try shell.child()
     kill(probe, SIGSTOP)
     try shell.wait(forText: "stopped")
     shell.send("\n")
@@ -141,7 +140,7 @@ import Testing
 
   @Test func `a stop asked for from outside is the same as ctrl-z`() throws {
     let (shell, modes) = try underShell("PROBE; echo stopped; read go; fg")
-    kill(try #require(try shell.child()), SIGTSTP)
+    kill(try shell.child(), SIGTSTP)
     try shell.wait(forText: "stopped")
     expectRestored(shell, modes)
     shell.send("\n")
@@ -155,14 +154,6 @@ import Testing
     shell.send("\u{1A}")
     try shell.wait(forText: "finished")
     expectRestored(shell, modes)
-  }
-}
-
-extension Pty {
-  /// The process that the shell runs in the foreground.
-  func child() throws -> pid_t? {
-    let listing = try ProcessRun(["/bin/cat", "/proc/\(process)/task/\(process)/children"]).output
-    return listing.split(separator: " ").first.flatMap { pid_t($0) }
   }
 }
 

@@ -1,4 +1,3 @@
-import Glibc
 import TUI
 import TestSupport
 import Testing

@@ -1,4 +1,3 @@
-import Glibc
 import TUI
 import TestSupport
 import Testing
@@ -49,7 +48,8 @@ func startProbe(
     #expect(probe.screen.cursor == Point(2, 1) && probe.screen.showsCursor)
   }
 
-  @Test func `where colours are RGB values, they theme as those of the palette`() throws {
+  @Test(.enabled(if: isLinux, "needs ncurses 6.1"))
+  func `where colours are RGB values, they theme as those of the palette`() throws {
     let environment = try DirectColour.environment()
     let probe = try startProbe(environment)
     try probe.settle()

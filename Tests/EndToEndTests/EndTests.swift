@@ -1,5 +1,4 @@
 import Foundation
-import Glibc
 import Sampling
 import Systems
 import Sessions
@@ -122,15 +121,6 @@ import Testing
     #expect(try pty.ticks() == ticks)
     try pty.press("2")
     #expect(pty.received.count > bytes)
-  }
-}
-
-extension Pty {
-  /// What the process has used of the processor, in hundredths of a second.
-  func ticks() throws -> Int {
-    let text = try String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8)
-    let fields = try #require(text.split(separator: ")").last).split(separator: " ")
-    return try #require(Int(fields[11])) + (try #require(Int(fields[12])))
   }
 }
 

@@ -1,5 +1,4 @@
 import Foundation
-import Glibc
 import Sampling
 import TUI
 import TestSupport
@@ -31,9 +30,8 @@ import Testing
     "help run",
   ]
 
-  @Test(.long, arguments: subcommands) func `a full disk ends every subcommand with one sentence`(
-    _ subcommand: String
-  ) throws {
+  @Test(.long, .enabled(if: isLinux, "needs /dev/full"), arguments: subcommands)
+  func `a full disk ends every subcommand with one sentence`(_ subcommand: String) throws {
     for end in [">/dev/full", ">&-"] {
       let result = try Self.shell("netsplit \(subcommand) \(end)", in: try ProgressCommandTests.program())
       #expect(result.code == 66, "\(subcommand) \(end): \(result.errors)")
@@ -56,7 +54,8 @@ import Testing
     }
   }
 
-  @Test func `an export goes into what the file is`() throws {
+  @Test(.enabled(if: isLinux, "needs /dev/full"))
+  func `an export goes into what the file is`() throws {
     let program = try ProgressCommandTests.program()
     _ = try program.write("target", "old and longer than what comes: " + String(repeating: "x", count: 9999))
     let result = try Self.shell(
@@ -73,7 +72,9 @@ import Testing
     #expect(result.errors == "netsplit: cannot write /dev/full: No space left on device\n")
   }
 
-  @Test(arguments: ["run ping-stream --trace", "run ping-stream --history"])
+  @Test(
+    .enabled(if: isLinux, "needs /dev/full"),
+    arguments: ["run ping-stream --trace", "run ping-stream --history"])
   func `a file that cannot be filled is said with the reason`(_ subcommand: String) throws {
     let result = try Self.shell("netsplit \(subcommand) /dev/full", in: try Program())
     #expect(
@@ -135,9 +136,10 @@ import Testing
     let result = try Self.shell(
       """
       mkdir -p state/netsplit/; echo mine >victim; ln -s "$PWD/victim" state/netsplit/progress.new; umask 0
-      netsplit progress import file >/dev/null && cat victim && stat -c %a state/netsplit/progress
+      netsplit progress import file >/dev/null && cat victim
+      ls -l state/netsplit/progress | cut -c 1-10
       """, in: program)
-    #expect(result.output == "mine\n600\n", "\(result.errors)")
+    #expect(result.output == "mine\n-rw-------\n", "\(result.errors)")
   }
 
   @Test func `a pipe in the place of the progress is an error and no wait`() throws {

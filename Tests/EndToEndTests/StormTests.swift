@@ -4,7 +4,8 @@ import TestSupport
 import Testing
 
 /// One trial of each kind that `Tests/storm` plays by the thousand.
-@Suite struct StormTests {
+@Suite(.enabled(if: isLinux, "Tests/storm needs /proc and GNU coreutils"))
+struct StormTests {
   @Test(.long, arguments: ["kills", "keys", "files", "plans", "pairs"])
   func `the program keeps its promises in a storm`(_ part: String) throws {
     let script = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()

@@ -1,5 +1,4 @@
 import Foundation
-import Glibc
 import Sampling
 import TUI
 import TestSupport
@@ -28,7 +27,7 @@ import Testing
     Kind(name: "linux", hasSecondScreen: false, hasMouse: false, isASCII: true),
     Kind(name: "vt100", hasSecondScreen: false, hasMouse: false, isASCII: true),
     Kind(name: "xterm-256color", locale: "C", isASCII: true),
-  ]
+  ].filter { isLinux || $0.name != DirectColour.name }  // RGB colors need ncurses 6.1.
   static let traits = VirtualTerminal.Traits(background: "rgb:0000/0000/0000", synchronizes: true)
 
   @Test(.long, arguments: kinds) func `it draws, keys work and a new size is drawn`(_ kind: Kind) throws {

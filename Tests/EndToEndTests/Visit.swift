@@ -1,5 +1,4 @@
 import Foundation
-import Glibc
 import Sessions
 import TUI
 import TestSupport
@@ -107,12 +106,6 @@ extension Pty {
     #expect(self.modes == modes, "the modes differ", sourceLocation: location)
     #expect(screen.cells.allSatisfy { $0.style == .plain }, "\(shown)", sourceLocation: location)
     #expect(screen.text.hasPrefix("before"), "\(shown)", sourceLocation: location)
-  }
-
-  /// The process that the shell runs in the foreground.
-  func child() throws -> pid_t {
-    let listing = try ProcessRun(["/bin/cat", "/proc/\(process)/task/\(process)/children"]).output
-    return try #require(listing.split(separator: " ").first.flatMap { pid_t($0) }, "no child\n\(shown)")
   }
 }
 

@@ -1,8 +1,10 @@
-import Glibc
+import Foundation
 import Testing
 
+private let environment = ProcessInfo.processInfo.environment
+
 /// Whether tests run all of their cases instead of a sample. `Tests/sweep` turns this on.
-package let isSweep = getenv("NETSPLIT_SWEEP") != nil
+package let isSweep = environment["NETSPLIT_SWEEP"] != nil
 
 extension Trait where Self == ConditionTrait {
   /// Marks a test that takes more than about a second in the debug build.
@@ -10,6 +12,6 @@ extension Trait where Self == ConditionTrait {
   /// `swift test` skips these tests, even with `--filter`, unless `NETSPLIT_LONG=1` is set. `Tests/run` and
   /// `Tests/sweep` include them.
   package static var long: Self {
-    .enabled(if: isSweep || getenv("NETSPLIT_LONG") != nil, "a long test; set NETSPLIT_LONG=1 to run it")
+    .enabled(if: isSweep || environment["NETSPLIT_LONG"] != nil, "a long test; set NETSPLIT_LONG=1 to run it")
   }
 }

@@ -1,20 +1,9 @@
 // A program for the tests of the terminal layer: it draws a known picture, names every key it gets, and does
 // on request what a terminal must survive. Its arguments are the path of a log, or nothing.
+import Platform
 import Curses
-import Glibc
 import TUI
 import TestSupport
-
-func environment() -> [String: String] {
-  var result: [String: String] = [:]
-  var entry = environ
-  while let text = entry.pointee {
-    let pair = String(cString: text).split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-    if pair.count == 2 { result[String(pair[0])] = String(pair[1]) }
-    entry += 1
-  }
-  return result
-}
 
 func say(_ text: String) {
   print(text)
@@ -33,8 +22,7 @@ func animate(_ terminal: inout CursesTerminal, from turn: Int) -> Int {
 
 /// Says something on a terminal that may not take it.
 func sayIfPossible(_ text: String) {
-  var output = pollfd(fd: STDOUT_FILENO, events: Int16(POLLOUT), revents: 0)
-  if poll(&output, 1, 0) == 1 { say(text) }
+  if FileDescriptor.standardOutput.isWritable(within: .zero) { say(text) }
 }
 
 func run(_ terminal: inout CursesTerminal) {
@@ -92,14 +80,15 @@ func run(_ terminal: inout CursesTerminal) {
     case .terminated(let signal):
       terminal.close()
       sayIfPossible("finished")
-      CursesTerminal.die(by: signal)
+      CurrentProcess.exit(by: Signal(rawValue: signal))
     default: break
     }
   }
 }
 
 do {
-  var terminal = try CursesTerminal(log: CommandLine.arguments.dropFirst().first, environment: environment())
+  var terminal = try CursesTerminal(
+    log: CommandLine.arguments.dropFirst().first, environment: ProcessInfo.processInfo.environment)
   run(&terminal)
   terminal.close()
   sayIfPossible("bye")

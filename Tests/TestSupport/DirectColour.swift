@@ -1,5 +1,3 @@
-import Glibc
-
 /// A description of a terminal whose colours are RGB values, which few machines have installed.
 package enum DirectColour {
   package static let name = "xterm-direct"

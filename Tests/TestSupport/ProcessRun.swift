@@ -1,4 +1,4 @@
-import Glibc
+import Platform
 
 /// A program that was run to its end without a terminal.
 package struct ProcessRun: Sendable {
@@ -15,22 +15,9 @@ package struct ProcessRun: Sendable {
     let stdin = try Channel()
     let stdout = try Channel()
     let stderr = try Channel()
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    posix_spawn_file_actions_adddup2(&actions, stdin.reader, 0)
-    posix_spawn_file_actions_adddup2(&actions, stdout.writer, 1)
-    posix_spawn_file_actions_adddup2(&actions, stderr.writer, 2)
-    var process: pid_t = 0
-    let path = arguments.first ?? ""
-    let failure = withCStrings(arguments) { arguments in
-      withCStrings(defaults.merging(environment) { $1 }.map { "\($0)=\($1)" }) { environment in
-        posix_spawn(&process, path, &actions, nil, arguments, environment)
-      }
-    }
-    guard failure == 0 else {
-      throw PtyFailure(description: "\(path) was not started, error \(failure)")
-    }
+    let process = try spawn(
+      arguments, environment: defaults.merging(environment) { $1 },
+      streams: [stdin.reader, stdout.writer, stderr.writer])
     stdin.closeReader()
     stdout.closeWriter()
     stderr.closeWriter()
@@ -67,11 +54,7 @@ private final class Channel {
   private(set) var bytes: [UInt8] = []
 
   init() throws {
-    var ends: [Int32] = [-1, -1]
-    let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
-    guard socketpair(AF_UNIX, kind, 0, &ends) == 0 else {
-      throw PtyFailure(description: "no socket pair, error \(errno)")
-    }
+    let ends = try socketPair()
     reader = ends[0]
     writer = ends[1]
   }
@@ -89,7 +72,7 @@ private final class Channel {
   }
   /// Writes what fits into the buffer (more than 64 kB), which is enough for a test's input.
   func writeAll(_ text: String) {
-    signal(SIGPIPE, SIG_IGN)  // the program may end without reading
+    Signal.brokenPipe.ignore()  // the program may end without reading
     let bytes = Array(text.utf8)
     if !bytes.isEmpty { _ = write(writer, bytes, bytes.count) }
   }

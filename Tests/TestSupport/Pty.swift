@@ -1,5 +1,4 @@
-import CTerminal
-import Glibc
+import Platform
 import TUI
 
 /// How a process ended.
@@ -24,8 +23,10 @@ package final class Pty {
   package private(set) var screen: VirtualTerminal
   /// Everything that the program has sent.
   package private(set) var received: [UInt8] = []
-  package let process: pid_t
-  private var terminal: Int32
+  private let program: TerminalProcess
+  package var process: pid_t { program.id }
+  /// Our end of the terminal, or nil after `hangUp`.
+  private var terminal: FileDescriptor?
   private var answered = 0
   private var status: ExitStatus?
   /// What the program needs as long as it runs, such as a folder that is gone with its owner.
@@ -41,61 +42,65 @@ package final class Pty {
     let defaults = [
       "TERM": "xterm-256color", "LANG": "C.UTF-8", "PATH": "/usr/bin:/bin", "SWIFT_BACKTRACE": "enable=no",
     ]
-    var child: pid_t = 0
-    terminal = withCStrings(arguments) { arguments in
-      withCStrings(defaults.merging(environment) { $1 }.map { "\($0)=\($1)" }) { environment in
-        ct_pty_spawn(arguments[0], arguments, environment, Int32(size.width), Int32(size.height), &child)
-      }
-    }
-    process = child
+    program = try TerminalProcess(
+      arguments, environment: defaults.merging(environment) { $1 }, columns: size.width, rows: size.height)
+    terminal = program.terminal
     screen = VirtualTerminal(size, traits: traits)
-    if terminal < 0 { throw PtyFailure(description: "\(arguments[0]) was not started, error \(-terminal)") }
   }
 
   deinit {
     if status == nil {
       // What a shell has started in the foreground has a group of its own.
-      let foreground = tcgetpgrp(terminal)
-      if foreground > 1 { kill(-foreground, SIGKILL) }
+      if let foreground = terminal.map({ tcgetpgrp($0.rawValue) }), foreground > 1 {
+        kill(-foreground, SIGKILL)
+      }
       kill(-process, SIGKILL)
       kill(process, SIGKILL)
-      var ignored: Int32 = 0
-      waitpid(process, &ignored, 0)
+      // On Darwin, a process can't finish exiting while its terminal has unread output.
+      hangUp()
+      program.waitUntilExit()
     }
     hangUp()
   }
 
   /// Closes the terminal under the program, as when its window is closed or the connection is lost.
   package func hangUp() {
-    if terminal >= 0 { close(terminal) }
-    terminal = -1
+    try? terminal?.close()
+    terminal = nil
   }
 
   /// Types `text`; control characters are the keys that send them.
   package func send(_ text: String) { send(Array(text.utf8)) }
 
-  package func send(_ bytes: [UInt8]) {
-    var rest = bytes[...]
-    while !rest.isEmpty {
-      let count = rest.withUnsafeBytes { write(terminal, $0.baseAddress, $0.count) }
-      if count <= 0 { return }
-      rest = rest.dropFirst(count)
-    }
-  }
+  package func send(_ bytes: [UInt8]) { _ = try? terminal?.writeAll(bytes) }
 
   package func signal(_ number: Int32) { kill(process, number) }
 
   package func resize(_ size: Size) {
     screen.resize(size)
-    _ = ct_pty_resize(terminal, Int32(size.width), Int32(size.height))
+    if terminal != nil { program.resize(columns: size.width, rows: size.height) }
+  }
+
+  /// The CPU time that the program has used, in hundredths of a second.
+  package func ticks() throws -> Int {
+    guard let time = program.cpuTime else { throw PtyFailure(description: "The program has exited.") }
+    return Int(time / .milliseconds(10))
+  }
+
+  /// The process that the shell is running in the foreground.
+  package func child() throws -> pid_t {
+    guard let child = try children(of: process).first else {
+      throw PtyFailure(description: "The shell has no child process.\n\(shown)")
+    }
+    return child
   }
 
   /// The terminal's modes, to be compared before and after a program.
   package var modes: [UInt32] {
     var modes = termios()
-    tcgetattr(terminal, &modes)
+    if let terminal { tcgetattr(terminal.rawValue, &modes) }
     let keys = withUnsafeBytes(of: modes.c_cc) { $0.map { UInt32($0) } }
-    return [modes.c_iflag, modes.c_oflag, modes.c_cflag, modes.c_lflag] + keys
+    return [modes.c_iflag, modes.c_oflag, modes.c_cflag, modes.c_lflag].map { UInt32($0) } + keys
   }
 
   /// Reads what the program sends until the screen is as wanted; half a frame is never looked at where the
@@ -129,7 +134,9 @@ package final class Pty {
   /// Reads until the program has taken all that was sent to it.
   package func settleSent(seconds: Double = 10) throws {
     let deadline = now() + seconds
-    while ct_pty_unread(terminal) > 0, now() < deadline { _ = try read(until: now() + 0.001) }
+    while terminal != nil, program.unreadByteCount > 0, now() < deadline {
+      _ = try read(until: now() + 0.001)
+    }
   }
 
   /// Reads on to the program's end; or, not reading, lets it run into a full terminal.
@@ -159,17 +166,18 @@ package final class Pty {
 
   /// Takes one piece of output; false when none came in time or the other end is closed.
   private func read(until deadline: Double) throws -> Bool {
-    var source = pollfd(fd: terminal, events: Int16(POLLIN), revents: 0)
-    let milliseconds = max(0, (deadline - now()) * 1000)
-    guard poll(&source, 1, Int32(milliseconds.rounded(.up))) > 0, terminal >= 0 else { return false }
-    var buffer = [UInt8](repeating: 0, count: 65_536)
-    let count = Glibc.read(terminal, &buffer, buffer.count)
-    guard count > 0 else {
+    let timeout = Duration.seconds(max(0, deadline - now()))
+    guard let terminal else {
+      sleepThread(for: timeout)
+      return false
+    }
+    guard terminal.isReadable(within: timeout) else { return false }
+    guard let bytes = try? terminal.read(upTo: 65_536), !bytes.isEmpty else {
       if now() < deadline { usleep(1000) }  // closed at the other end: let its process be reaped
       return false
     }
-    received += buffer[..<count]
-    screen.feed(buffer[..<count])
+    received += bytes
+    screen.feed(bytes[...])
     let answers = screen.answers.utf8
     if answers.count > answered { send(Array(answers.dropFirst(answered))) }
     answered = answers.count
@@ -182,13 +190,4 @@ func now() -> Double {
   var time = timespec()
   clock_gettime(CLOCK_MONOTONIC, &time)
   return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
-}
-
-/// Lends `strings` to C as an array that ends in NULL.
-func withCStrings<Result>(
-  _ strings: [String], _ body: ([UnsafeMutablePointer<CChar>?]) throws -> Result
-) rethrows -> Result {
-  let copies = strings.map { strdup($0) }
-  defer { for copy in copies { free(copy) } }
-  return try body(copies + [nil])
 }

@@ -36,13 +36,13 @@ import Testing
 
   /// Modules of the toolchain, which no manifest names.
   private static let toolchain: Set = [
-    "Foundation", "FoundationEssentials", "Dispatch", "Synchronization", "Glibc", "Testing", "PackagePlugin",
+    "Foundation", "Dispatch", "Synchronization", "Testing", "PackagePlugin",
   ]
 
   @Test func everyTargetImportsWhatTheManifestNamesAndNothingElse() throws {
     let targets = try ManifestTarget.all()
     #expect(targets.count > 12)
-    let statement = #/(@testable )?import (\w+)/#
+    let statement = #/(@\w+ )?import (\w+)/#
     let programs = targets.filter(\.isProgram).map(\.name)
     for target in targets where target.name != "CTerminal" {
       var imported: Set<String> = []
@@ -105,15 +105,15 @@ import Testing
   }
 
   /// Files that touch the disk.
-  private static let withFoundation: Set = [
+  private static let withPlatform: Set = [
     "Sources/Lessons/Course/LessonShelf.swift", "Sources/Sessions/TextFile.swift",
   ]
 
-  @Test(arguments: deterministic) func foundationIsOnlyWhereFilesAreTouched(_ target: String) throws {
+  @Test(arguments: deterministic) func platformIsOnlyWhereFilesAreTouched(_ target: String) throws {
     let files = try SourceTree.files(in: "Sources/\(target)").filter {
-      $0.lines.contains("import FoundationEssentials")
+      $0.lines.contains("import Platform")
     }
-    #expect(Set(files.map(\.path)).subtracting(Self.withFoundation).sorted() == [])
+    #expect(Set(files.map(\.path)).subtracting(Self.withPlatform).sorted() == [])
   }
 
   @Test func `the program needs only the essentials of Foundation`() throws {

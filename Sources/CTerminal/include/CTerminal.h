@@ -1,11 +1,11 @@
-// A plain C interface to the terminal: ncurses, signals, the crash guard and pseudo-terminals. A process has
+// A plain C interface to the terminal: ncurses, signals and the crash guard. A process has
 // only one terminal, so there is no handle. Nothing from curses.h is visible here. Call all functions from
 // one thread; only the crash guard may run on others.
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <sys/types.h>
+#include <string.h> // memcmp, which CursesTerminal uses to find changed cells
 
 // MARK: Opening and closing
 
@@ -109,7 +109,7 @@ typedef enum {
   CT_MOUSE,     // code: a ct_mouse_action, at column and row
   CT_PASTE,     // code: the number of characters that ct_pasted has
   CT_RESIZED,   // the size may have changed, or the program was continued: draw everything
-  CT_SIGNAL,    // code: SIGTERM, SIGHUP or SIGINT; finish, then call ct_close and ct_die_by
+  CT_SIGNAL,    // code: SIGTERM, SIGHUP or SIGINT; finish, then call ct_close and exit by that signal
 } ct_event_kind;
 
 typedef enum {
@@ -134,18 +134,3 @@ ct_event ct_next_event(int milliseconds);
 /// text there are only the first CT_LONGEST_PASTE.
 const uint32_t *ct_pasted(void);
 enum { CT_LONGEST_PASTE = 1 << 18 };
-
-/// Ends the process by `signal`, as if the program had not caught it.
-_Noreturn void ct_die_by(int signal);
-
-// MARK: Pseudo-terminals, for tests
-
-/// Starts a program on a new pseudo-terminal. Returns our end of it, or -errno.
-int ct_pty_spawn(
-  const char *path, char *const arguments[], char *const environment[], int columns, int rows,
-  pid_t *process);
-
-int ct_pty_resize(int terminal, int columns, int rows);
-
-/// The number of bytes that we sent and the program has not read yet; negative on an error.
-int ct_pty_unread(int terminal);

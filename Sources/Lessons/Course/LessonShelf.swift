@@ -1,5 +1,5 @@
+import Platform
 import Engine
-import FoundationEssentials
 import LessonTexts
 import Sessions
 
@@ -30,7 +30,7 @@ package struct LessonPlaces: Sendable {
     LessonPlaces(
       folder: folder, environment: ProcessInfo.processInfo.environment,
       workingFolder: FileManager.default.currentDirectoryPath,
-      executable: try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"),
+      executable: CurrentProcess.executable?.string,
       hasBuiltIn: true)
   }
 
@@ -51,14 +51,12 @@ package struct LessonPlaces: Sendable {
     if let named = environment["NETSPLIT_LESSONS"], !named.isEmpty { out.append(named) }
     out.append(LessonPlaces.joined(workingFolder, "lessons"))
     guard let executable else { return out }
-    var ancestor = parentFolder(of: executable)
-    let bin = ancestor
-    while true {
-      out.append(LessonPlaces.joined(ancestor, "lessons"))
-      guard ancestor.count > 1 else { break }
-      ancestor = parentFolder(of: ancestor)
-    }
-    return out + [LessonPlaces.joined(parentFolder(of: bin), "share/netsplit/lessons")]
+    let bin = FilePath(executable).removingLastComponent()
+    var ancestor = bin
+    repeat {
+      out.append(ancestor.appending("lessons").string)
+    } while ancestor.removeLastComponent()
+    return out + [bin.removingLastComponent().appending("share/netsplit/lessons").string]
   }
 
   /// The folder of the user's own lessons.
@@ -244,14 +242,16 @@ package struct LessonShelf: Sendable {
       // Links to files are followed. Links to folders are not, because they could form a cycle.
       if kind(of: path) == .typeDirectory {
         collect(path, depth: depth + 1, into: &found)
-      } else if name.hasSuffix(".md"), kind(of: resolvedPath(path)) == .typeRegular {
+      } else if name.hasSuffix(".md"), FilePath(path).metadata?.isRegularFile == true {
         found.add(path)
       }
     }
   }
 
   /// Whether the path is a folder or a link to one.
-  package static func isFolder(_ path: String) -> Bool { kind(of: resolvedPath(path)) == .typeDirectory }
+  package static func isFolder(_ path: String) -> Bool {
+    kind(of: FilePath(path).resolvingSymlinks().string) == .typeDirectory
+  }
 
   private static func kind(of path: String) -> FileAttributeType? {
     (try? FileManager.default.attributesOfItem(atPath: path))?[.type] as? FileAttributeType

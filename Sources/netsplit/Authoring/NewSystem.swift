@@ -1,8 +1,7 @@
+import Platform
 import ArgumentParser
 import Console
 import Engine
-import FoundationEssentials
-import Glibc
 import Lessons
 import Sessions
 import Systems
@@ -96,7 +95,7 @@ struct SystemCopy {
       for file in files { try TextFile.create(file.path, renamed(file.text)) }
       try catalog.write(toFile: catalogPath, atomically: true, encoding: .utf8)
     } catch let error as TextFileError { throw .file(error) } catch {
-      throw .file(.cannotWrite(checkout, reason: String(cString: strerror(errno))))
+      throw .file(.cannotWrite(checkout, reason: Errno.last.description))
     }
     return files.map(\.path)
   }

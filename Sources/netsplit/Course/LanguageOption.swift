@@ -1,6 +1,6 @@
+import Platform
 import App
 import ArgumentParser
-import FoundationEssentials
 import Lessons
 
 /// The language of translated lessons: from the option, or else the configuration, or else the environment.

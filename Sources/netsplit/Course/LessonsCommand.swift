@@ -1,9 +1,9 @@
+import Platform
 import App
 import ArgumentParser
 import Console
 import Drawing
 import Engine
-import FoundationEssentials
 import Lessons
 import Sessions
 import Systems

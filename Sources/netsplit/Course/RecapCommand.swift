@@ -1,8 +1,8 @@
+import Platform
 import App
 import ArgumentParser
 import Console
 import Drawing
-import FoundationEssentials
 import Lessons
 import Sessions
 import Systems

@@ -1,7 +1,7 @@
+import Platform
 import App
 import ArgumentParser
 import Console
-import FoundationEssentials
 
 struct ReviewCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

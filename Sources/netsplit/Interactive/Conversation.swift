@@ -1,13 +1,13 @@
+import Platform
 import App
 import Console
 import Drawing
-import Glibc
 
 /// Runs a lesson or a review on standard input and output, line by line.
 struct Conversation {
   private var lesson: any PlainDialogue
   /// Whether a user types the lines. The terminal then shows them already.
-  private let isTyped = isatty(STDIN_FILENO) == 1
+  private let isTyped = FileDescriptor.standardInput.isTerminal
   /// Why there is no screen, if the user should be told.
   private let reason: String?
 
@@ -38,13 +38,13 @@ struct Conversation {
       if lesson.isOver { ending = "" }
     }
     // The rest of a pasted text must not become a command of the shell.
-    if isTyped { tcflush(STDIN_FILENO, TCIFLUSH) }
+    if isTyped { FileDescriptor.standardInput.discardPendingInput() }
     say(ending, ending: "")
     let loss = lesson.close()
     tell(lesson.farewell)
     let failure = loss.map { ExitStatus.cannotOpen.error($0) }
     // Ctrl-C at the keyboard only leaves the lesson, as it does on the screen.
-    if let signal = stop.received, !(isTyped && signal == SIGINT) { stop.passOn() }
+    if let signal = stop.received, !(isTyped && signal == .interrupt) { stop.passOn() }
     if let failure { throw failure }
   }
 
@@ -54,10 +54,6 @@ struct Conversation {
 
   /// The width of the terminal, but never more than is comfortable to read.
   private static var width: Int {
-    var size = winsize()
-    guard ioctl(STDOUT_FILENO, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 else {
-      return PlainText.comfortableWidth
-    }
-    return min(PlainText.comfortableWidth, Int(size.ws_col))
+    min(PlainText.comfortableWidth, FileDescriptor.standardOutput.terminalWidth ?? .max)
   }
 }

@@ -1,4 +1,4 @@
-import Glibc
+import Platform
 
 /// Reads the lines of standard input one by one. A caught signal ends the wait for a line.
 struct InputLines {
@@ -13,11 +13,10 @@ struct InputLines {
       if let end = waiting.firstIndex(of: 0x0A) { return take(to: end, and: 1) }
       if waiting.count >= Self.longest { return take(to: waiting.startIndex + Self.longest, and: 0) }
       if isAtEnd { return waiting.isEmpty ? nil : take(to: waiting.endIndex, and: 0) }
-      var buffer = [UInt8](repeating: 0, count: Self.longest)
-      let count = read(STDIN_FILENO, &buffer, buffer.count)
-      if count < 0 { return nil }
-      if count == 0 { isAtEnd = true }
-      waiting += buffer[..<count]
+      let input = FileDescriptor.standardInput
+      guard let chunk = try? input.read(upTo: Self.longest, retryOnInterrupt: false) else { return nil }
+      isAtEnd = chunk.isEmpty
+      waiting += chunk
     }
   }
 

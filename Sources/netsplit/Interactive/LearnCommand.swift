@@ -1,10 +1,9 @@
+import Platform
 import App
 import ArgumentParser
-import CMemory
 import Console
 import Curses
 import Drawing
-import FoundationEssentials
 import Lessons
 import Systems
 import TUI
@@ -33,7 +32,7 @@ struct ScreenOptions: ParsableArguments {
   func run(
     _ open: (inout App) throws -> Void, orElse narrate: ((App, OpenFailure) throws -> Void)? = nil
   ) throws {
-    limit_heap_growth()
+    CurrentProcess.limitHeapGrowth()
     let environment = ProcessInfo.processInfo.environment
     let files = PersonalFiles(environment: environment)
     var app = try program(files, environment)
@@ -56,7 +55,7 @@ struct ScreenOptions: ParsableArguments {
     let notice = terminal.notice
     terminal.close()
     let failure = app.finish().map { ExitStatus.cannotOpen.error($0) }
-    if let signal { CursesTerminal.die(by: signal) }
+    if let signal { CurrentProcess.exit(by: Signal(rawValue: signal)) }
     if let failure { throw failure }
     if let notice { warn("netsplit: \(notice)") }
   }

@@ -1,8 +1,8 @@
+import Platform
 import ArgumentParser
 import Checkers
 import Console
 import Engine
-import FoundationEssentials
 import Sessions
 
 struct ChaosCommand: ParsableCommand {

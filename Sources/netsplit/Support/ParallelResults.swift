@@ -1,5 +1,5 @@
+import Platform
 import Dispatch
-import FoundationEssentials
 
 /// Computes the results for `0..<count` on several threads and hands them out in order, as they're ready.
 ///

@@ -1,12 +1,12 @@
+import Platform
 import Console
-import Glibc
 
 /// Shows a subcommand's progress on standard error. On a terminal it updates one line. Elsewhere it
 /// prints a new line every 10 s.
 struct ProgressLine {
   private let name: String
   private let total: UInt64
-  private let isTerminal = isatty(STDERR_FILENO) == 1
+  private let isTerminal = FileDescriptor.standardError.isTerminal
   private let clock = ContinuousClock()
   private let start: ContinuousClock.Instant
   private var next: ContinuousClock.Instant

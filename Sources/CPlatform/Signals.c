@@ -1,0 +1,34 @@
+// Catches requests to stop, and ends the process with a signal.
+#include "CPlatform.h"
+#include <signal.h>
+#include <unistd.h>
+
+static volatile sig_atomic_t received;
+
+static void record(int number) { received = number; }
+
+static void unblock(int number) {
+  sigset_t signals;
+  sigemptyset(&signals);
+  sigaddset(&signals, number);
+  sigprocmask(SIG_UNBLOCK, &signals, NULL);
+}
+
+void platform_catch_stop_signals(void) {
+  // The parent process may have blocked these signals.
+  unblock(SIGINT);
+  unblock(SIGTERM);
+  struct sigaction action = {.sa_handler = record, .sa_flags = SA_RESETHAND};
+  sigemptyset(&action.sa_mask);
+  sigaction(SIGINT, &action, NULL);
+  sigaction(SIGTERM, &action, NULL);
+}
+
+int platform_received_stop_signal(void) { return received; }
+
+_Noreturn void platform_exit_by_signal(int number) {
+  signal(number, SIG_DFL);
+  unblock(number);
+  raise(number);
+  _exit(128 + number);
+}

@@ -1,0 +1,27 @@
+import Testing
+
+/// Keeps the differences between Linux and macOS in one place.
+@Suite struct PortabilityTests {
+  private static let platformLayer = ["Sources/Platform/", "Tests/TestSupport/OperatingSystem.swift"]
+
+  private func filesOutsideThePlatformLayer() throws -> [SourceFile] {
+    try SourceTree.swift().filter { !Self.platformLayer.contains(where: $0.path.hasPrefix) }
+  }
+
+  @Test func `only the platform layer imports system libraries`() throws {
+    let modules = ["Glibc", "Musl", "Darwin", "FoundationEssentials", "SystemPackage", "CPlatform"]
+    for file in try filesOutsideThePlatformLayer() {
+      for number in modules.flatMap({ file.lineNumbers(of: "import \($0)") }) {
+        Issue.record("\(file.path):\(number): import Platform instead")
+      }
+    }
+  }
+
+  @Test func `only the platform layer branches on the operating system`() throws {
+    for file in try filesOutsideThePlatformLayer() {
+      for number in ["os", "canImport"].flatMap({ file.lineNumbers(of: "#if \($0)(") }) {
+        Issue.record("\(file.path):\(number): move this branch into Platform")
+      }
+    }
+  }
+}
