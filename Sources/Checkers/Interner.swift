@@ -14,7 +14,7 @@
   /// The number of an element; nil when it has none yet.
   @inlinable public func find(_ element: Element) -> Int? { numbers[element] }
 
-  @inlinable @inline(never) @discardableResult
+  @inlinable @discardableResult
   public mutating func number(of element: Element) -> Int {
     if let number = numbers[element] { return number }
     numbers[element] = all.count

@@ -63,20 +63,10 @@ extension Expression {
     switch value {
     case .none: "nil"
     case .bool(let value): value ? "true" : "false"
-    case .text(let text): quoted(text)
+    case .text(let text): quotedText(text)
     case .number(let number): decimal(number)
     default: value.description
     }
-  }
-
-  /// The text as a string literal of a condition.
-  static func quoted(_ text: String) -> String {
-    var out = "\""
-    for character in text {
-      if character == "\"" || character == "\\" { out.append("\\") }
-      out.append(character)
-    }
-    return out + "\""
   }
 
   /// Returns the shortest decimal fraction, with at most nine places, that equals the number.

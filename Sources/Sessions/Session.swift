@@ -244,13 +244,7 @@ package struct Session: Sendable {
 
   /// Returns the last snapshot that fits, by binary search. All snapshots before one that fits must fit too.
   private func lastSnapshot(where fits: (Playback) -> Bool) -> Playback? {
-    var low = 0
-    var high = snapshots.count
-    while low < high {
-      let middle = (low + high) / 2
-      if fits(snapshots[middle]) { low = middle + 1 } else { high = middle }
-    }
-    return low == 0 ? nil : snapshots[low - 1]
+    snapshots[..<snapshots.partitioningIndex { !fits($0) }].last
   }
 
   /// Plays up to a position, or until the run has `limit` events, and takes snapshots on the way. Returns

@@ -236,37 +236,14 @@ package func escapingControls(_ text: String, keepsNewlines: Bool = false) -> St
 /// Returns the index of the first byte that is not valid UTF-8; nil if all are. Overlong forms, surrogates
 /// and values over U+10FFFF are invalid.
 func firstInvalidByte(_ bytes: ArraySlice<UInt8>) -> Int? {
+  var parser = UTF8.ForwardParser()
+  var iterator = bytes.makeIterator()
   var index = bytes.startIndex
-  while index < bytes.endIndex {
-    let first = bytes[index]
-    if first < 0x80 {
-      index += 1
-      continue
+  while true {
+    switch parser.parseScalar(from: &iterator) {
+    case .valid(let scalar): index += scalar.count
+    case .error: return index
+    case .emptyInput: return nil
     }
-    let length: Int
-    var second: ClosedRange<UInt8> = 0x80...0xBF
-    switch first {
-    case 0xC2...0xDF: length = 2
-    case 0xE0:
-      length = 3
-      second = 0xA0...0xBF
-    case 0xED:
-      length = 3
-      second = 0x80...0x9F
-    case 0xE1...0xEF: length = 3
-    case 0xF0:
-      length = 4
-      second = 0x90...0xBF
-    case 0xF1...0xF3: length = 4
-    case 0xF4:
-      length = 4
-      second = 0x80...0x8F
-    default: return index
-    }
-    guard index + length <= bytes.endIndex, second.contains(bytes[index + 1]),
-      bytes[(index + 2)..<(index + length)].allSatisfy({ (0x80...0xBF).contains($0) })
-    else { return index }
-    index += length
   }
-  return nil
 }

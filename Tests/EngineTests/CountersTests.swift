@@ -8,7 +8,6 @@ import Testing
     _ = counters.increment(0)
     for expected in 1...600 {
       let before = counters
-      counters.makeUnique()
       let value = Int(counters.increment(1))
       #expect(value == expected)
       #expect(before[1] == expected - 1)

@@ -43,8 +43,6 @@ import Sampling
       queue.push(Scheduled(time: Int64(number * 100), order: UInt64(number), index: 0, kind: .start))
     }
     var copy = queue
-    copy.makeUnique()
-    queue.makeUnique()
     _ = copy.pop()
     copy.push(Scheduled(time: 150, order: 11, index: 0, kind: .start))
     #expect((0..<10).compactMap { _ in queue.pop()?.order } == Array(1...10))

@@ -22,7 +22,7 @@ struct Frontier<M: Model>: Sendable {
       self.state = state
       for index in seen.indices { seen[index].states.insert(state) }
     }
-    mutating func lose(_ call: Int) { lost.insert(call, at: lost.partition { $0 > call }) }
+    mutating func lose(_ call: Int) { lost.insert(call, at: lost.partitioningIndex { $0 > call }) }
     /// Whether every continuation of the other configuration is also possible from this one.
     func covers(_ other: Configuration) -> Bool {
       state == other.state && happened == other.happened && lost.count <= other.lost.count
@@ -126,7 +126,6 @@ struct Frontier<M: Model>: Sendable {
       })
   }
 
-  @inline(never)
   private func without(_ call: Int, _ configuration: Configuration) -> Configuration {
     var rest = configuration
     rest.happened.removeAll { $0.call == call }
@@ -178,7 +177,7 @@ struct Frontier<M: Model>: Sendable {
       after.lose(call.call)
     } else {
       let happened = Happened(call: call.call, found: call.isKnown ? nil : configuration.state)
-      after.happened.insert(happened, at: configuration.happened.partition { $0.call > call.call })
+      after.happened.insert(happened, at: configuration.happened.partitioningIndex { $0.call > call.call })
     }
     after.enter(state)
     return after

@@ -149,7 +149,7 @@ struct ValueClusters: Sendable {
     }
     for (index, cluster) in sorted.enumerated() {
       // All clusters before `count` must come before this one.
-      let count = sorted.partition { $0.firstEnd >= cluster.lastBegin }
+      let count = sorted.partitioningIndex { $0.firstEnd >= cluster.lastBegin }
       guard count > 0 else { continue }
       let (best, second) = latest[count - 1]
       guard let other = best == index ? second : best else { continue }

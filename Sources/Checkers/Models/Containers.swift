@@ -134,7 +134,7 @@ struct SetModel: Model {
     switch action {
     case .add(let value):
       if elements.contains(value) { return state }
-      let position = elements.partition { Self.precedes(value, $0) }
+      let position = elements.partitioningIndex { Self.precedes(value, $0) }
       return .list(elements[..<position] + [value] + elements[position...])
     case .remove(let value): return .list(elements.filter { $0 != value })
     case .read(let values): return values == elements ? state : nil

@@ -37,7 +37,6 @@ struct Register: Model, Equatable {
     }
   }
 
-  @inline(never)
   func step(_ state: Value, _ action: Action) -> Value? {
     switch action {
     case .read(let seen): return seen == state ? state : nil

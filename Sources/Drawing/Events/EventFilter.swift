@@ -121,12 +121,6 @@ package struct EventList {
   package subscript(place: Int) -> Int { found?[place] ?? place }
   /// The place of the last record at or before `index`; -1 where there is none.
   package func place(of index: Int) -> Int {
-    var low = 0
-    var high = count
-    while low < high {
-      let middle = (low + high) / 2
-      if self[middle] <= index { low = middle + 1 } else { high = middle }
-    }
-    return low - 1
+    (0..<count).partitioningIndex { self[$0] > index } - 1
   }
 }

@@ -204,12 +204,6 @@ struct SpaceTimeEvents {
 extension World {
   /// The index of the first record after an instant; the number of records where there is none.
   package func firstTraceIndex(after time: Instant) -> Int {
-    var low = 0
-    var high = traceCount
-    while low < high {
-      let middle = (low + high) / 2
-      if traceEvent(middle).time > time { high = middle } else { low = middle + 1 }
-    }
-    return low
+    (0..<traceCount).partitioningIndex { traceEvent($0).time > time }
   }
 }

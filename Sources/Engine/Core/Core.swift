@@ -69,9 +69,9 @@ struct Core: Sendable {
   /// Whether receivers detect damaged messages and drop them.
   var detectsCorruption = false
 
-  /// Makes the compiler pass the core by address, because a value of type `any Sendable` can have any size.
-  /// Without this property, each call of a method that only reads would copy the whole core, 1.9 KB.
-  private let pinned: any Sendable = ()
+  /// Never read. Storing an existential makes the compiler pass the core by address, instead of copying all
+  /// 1.9 KB of it for each nonmutating call. Without it, benchmarks W1 to W4 run at half the speed.
+  private let forcesPassingByAddress: any Sendable = ()
 
   /// - Parameter latency: the delay of the links between nodes until a command changes it.
   init(setup: Setup, schema: Schema, latency: Duration) {
@@ -96,15 +96,15 @@ struct Core: Sendable {
     for node in 0..<nodeCount { schedule(.start, index: node, at: 0) }
   }
 
-  /// Copies the memory that other copies of this value share, so that this one can be changed.
+  /// Begins or ends a batch of writes to every `UniqueBuffer` that events change.
   @inline(never)
-  mutating func makeUnique() {
-    queue.makeUnique()
-    nodes.makeUnique()
-    flights.makeUnique()
-    sentCounts.makeUnique()
-    stamps.makeUnique()
-    trace.makeUnique()
+  mutating func setExclusive(_ isExclusive: Bool) {
+    queue.setExclusive(isExclusive)
+    nodes.setExclusive(isExclusive)
+    flights.setExclusive(isExclusive)
+    sentCounts.setExclusive(isExclusive)
+    stamps.setExclusive(isExclusive)
+    trace.setExclusive(isExclusive)
   }
 
   func condition(of index: Int) -> Condition {

@@ -27,8 +27,8 @@ struct Counters: Sendable {
   @inline(never)
   private mutating func widen() { excess = UniqueBuffer(repeating: 0, count: small.count) }
 
-  mutating func makeUnique() {
-    small.makeUnique()
-    excess.makeUnique()
+  mutating func setExclusive(_ isExclusive: Bool) {
+    small.setExclusive(isExclusive)
+    excess.setExclusive(isExclusive)
   }
 }

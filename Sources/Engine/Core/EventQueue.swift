@@ -70,10 +70,10 @@ struct EventQueue: Sendable {
       + far.count * MemoryLayout<Scheduled>.stride
   }
 
-  mutating func makeUnique() {
-    places.makeUnique()
-    days.makeUnique()
-    words.makeUnique()
+  mutating func setExclusive(_ isExclusive: Bool) {
+    places.setExclusive(isExclusive)
+    days.setExclusive(isExclusive)
+    words.setExclusive(isExclusive)
   }
 
   /// Adds an event.

@@ -274,7 +274,7 @@ extension Core {
   mutating func record(
     _ kind: TraceRecord.Kind, detail: UInt8 = 0, content: UInt32, lamport: UInt32
   ) {
-    trace.records.push(
+    trace.records.append(
       TraceRecord(time: now.microseconds, kind: kind, detail: detail, content: content, lamport: lamport))
   }
 

@@ -26,10 +26,10 @@ struct LogicalClocks: Sendable {
   func vector(of index: Int) -> [Int] {
     hasVectors ? (index * count..<(index + 1) * count).map { Int(vectors[$0]) } : []
   }
-  mutating func makeUnique() {
-    lamport.makeUnique()
-    vectors.makeUnique()
-    carried.makeUnique()
+  mutating func setExclusive(_ isExclusive: Bool) {
+    lamport.setExclusive(isExclusive)
+    vectors.setExclusive(isExclusive)
+    carried.setExclusive(isExclusive)
   }
   @inline(__always)
   mutating func tick(_ index: Int) {

@@ -22,7 +22,7 @@ extension Core {
     stamps.tick(from)
     let message = SentMessage(from: from, to: to, kind: kind, copy: 0, number: number, content: content)
     let place = UInt32(truncatingIfNeeded: trace.messages.count)
-    trace.messages.push(message)
+    trace.messages.append(message)
     let stamp = stamps.lamport[from]
     record(.send, content: place, lamport: stamp)
     let chance = network.chances.chance(of: message)
@@ -106,7 +106,7 @@ extension Core {
       from: Int(original.from), to: Int(original.to), kind: original.kind, copy: count,
       number: original.number, content: original.content, isCorrupt: original.isCorrupt)
     copy.message = UInt32(truncatingIfNeeded: trace.messages.count)
-    trace.messages.push(message)
+    trace.messages.append(message)
     if copy.isCorrupt { copy.damage = copy.message }
     copy.state = .flying
     copy.isHandedOver = false

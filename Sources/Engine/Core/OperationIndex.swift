@@ -100,23 +100,13 @@ struct OperationIndex: Sendable {
   }
 
   func isStale(_ number: Int) -> Bool {
-    let place = stalePlace(of: number)
+    let place = stale.partitioningIndex { $0 >= number }
     return place < stale.count && stale[place] == number
   }
   mutating func mark(_ number: Int, stale isStale: Bool) {
-    let place = stalePlace(of: number)
+    let place = stale.partitioningIndex { $0 >= number }
     let isMarked = place < stale.count && stale[place] == number
     if isStale, !isMarked { stale.insert(Int32(truncatingIfNeeded: number), at: place) }
     if !isStale, isMarked { stale.remove(at: place) }
-  }
-  /// The index of a number in `stale`, or the index at which it has to be inserted.
-  private func stalePlace(of number: Int) -> Int {
-    var low = 0
-    var high = stale.count
-    while low < high {
-      let middle = (low + high) / 2
-      if stale[middle] < number { low = middle + 1 } else { high = middle }
-    }
-    return low
   }
 }

@@ -125,9 +125,9 @@ struct Trace: Sendable {
 
   /// Makes the lists unique that are changed with `push`. The others are changed with `append`, which does
   /// this itself.
-  mutating func makeUnique() {
-    records.makeUnique()
-    messages.makeUnique()
+  mutating func setExclusive(_ isExclusive: Bool) {
+    records.setExclusive(isExclusive)
+    messages.setExclusive(isExclusive)
   }
 }
 

@@ -16,7 +16,7 @@ public struct Effects<N: Node>: Sendable {
   public var random: Random
   /// The requested effects, in order: the first `count` elements. The others are left over from earlier
   /// handlers and are overwritten, so that a request allocates no memory.
-  private(set) var requested = UniqueBuffer<Effect<N>>(capacity: 16)
+  private(set) var requested: [Effect<N>] = []
   private(set) var count = 0
   private(set) var rare: [RareEffect] = []
   private let nodeNames: [String]
@@ -79,7 +79,6 @@ public struct Effects<N: Node>: Sendable {
     rare.append(effect)
     request(.rare(rare.count - 1))
   }
-  mutating func makeUnique() { requested.makeUnique() }
   /// Prepares this value for the next handler.
   @inline(__always)
   mutating func clear() {

@@ -55,14 +55,14 @@ public struct Simulation<S: System>: Sendable {
 
   public mutating func run(until end: Instant, mostEvents: Int) -> Bool {
     let execution = execution
-    core.makeUnique()
     execution(&self, end, mostEvents)
     core.skipOvertaken()
     return core.isOver(until: end)
   }
 
   private mutating func executeAll(until end: Instant, mostEvents: Int) {
-    makeUnique()
+    setExclusive(true)
+    defer { setExclusive(false) }
     let hasInvariants = !invariants.isEmpty
     while true {
       let handlerCall = core.advance(until: end.microseconds, mostEvents: mostEvents)
@@ -73,13 +73,13 @@ public struct Simulation<S: System>: Sendable {
     }
   }
 
-  /// Prepares the system's own parts for changes, as `Core.makeUnique` prepares the core.
-  private mutating func makeUnique() {
-    processes.makeUnique()
-    disks.makeUnique()
-    messages.makeUnique()
-    timers.makeUnique()
-    io.makeUnique()
+  /// Begins or ends a batch of writes to every `UniqueBuffer`. Don't take a snapshot during a batch.
+  private mutating func setExclusive(_ isExclusive: Bool) {
+    core.setExclusive(isExclusive)
+    processes.setExclusive(isExclusive)
+    disks.setExclusive(isExclusive)
+    messages.setExclusive(isExclusive)
+    timers.setExclusive(isExclusive)
   }
 
   // MARK: Handlers
@@ -169,7 +169,7 @@ public struct Simulation<S: System>: Sendable {
     case .send(let message, let target):
       precondition(UInt(bitPattern: target.index) < UInt(bitPattern: core.nodeCount), "a message to no node")
       let content = UInt32(truncatingIfNeeded: messages.count)
-      messages.push(message)
+      messages.append(message)
       core.send(content: content, kind: message.kind, from: node, to: target.index)
     case .setTimer(let timer, let delay): core.setTimer(place(of: timer, at: node), of: node, delay: delay)
     case .cancel(let timer):
@@ -244,17 +244,16 @@ public struct Simulation<S: System>: Sendable {
 
   @inline(never)
   private mutating func checkInvariants() {
-    var running = processes.takeOut { [nodes = core.nodes] in nodes[$0].condition != .down }
-    core.checkInvariants { [invariants] in invariants[$0].holds(running) }
-    processes.putBack(&running) { [nodes = core.nodes] in nodes[$0].condition != .down }
+    let isRunning = { [nodes = core.nodes] (node: Int) in nodes[node].condition != .down }
+    processes.withElements(at: isRunning) { running in
+      core.checkInvariants { [invariants] in invariants[$0].holds(running) }
+    }
   }
 
   // MARK: Commands
 
   public mutating func apply(_ command: Command, by origin: Origin) throws(CommandError) {
     try check(command)
-    core.makeUnique()
-    makeUnique()
     let command = core.resolved(command)
     core.record(command, by: origin)
     // Random fault plans overlap their faults on purpose, so their repeats aren't worth reporting.
@@ -272,7 +271,6 @@ public struct Simulation<S: System>: Sendable {
     do {
       try apply(command, by: origin)
     } catch {
-      core.makeUnique()
       core.record(command, by: origin)
       core.recordRefusal(error)
     }

@@ -31,13 +31,10 @@ struct ChunkedArray<Element: Sendable>: Sendable {
       let leaf = index >> Self.leafBits
       let offset = index & (Self.leafSize - 1)
       if leaf >= grouped + leaves.count {
-        tail.makeUnique()
         tail[offset] = newValue
       } else if leaf >= grouped {
-        leaves[leaf - grouped].makeUnique()
         leaves[leaf - grouped][offset] = newValue
       } else {
-        groups[leaf / Self.groupSize][leaf % Self.groupSize].makeUnique()
         groups[leaf / Self.groupSize][leaf % Self.groupSize][offset] = newValue
       }
     }
@@ -49,30 +46,23 @@ struct ChunkedArray<Element: Sendable>: Sendable {
     return groups[leaf / Self.groupSize][leaf % Self.groupSize][index & (Self.leafSize - 1)]
   }
 
-  mutating func append(_ element: Element) {
-    tail.makeUnique()
-    push(element)
-  }
-
-  /// Appends without checking whether a copy shares the tail.
-  ///
-  /// - Precondition: `makeUnique` was called after the list was last copied.
   @inline(__always)
-  mutating func push(_ element: Element) {
-    if _slowPath(tail.isFull) { makeRoom() }
-    tail.appendWithinCapacity(element)
+  mutating func append(_ element: Element) {
+    if _slowPath(tail.count == Self.leafSize) { startNewLeaf() }
+    tail.append(element)
   }
 
-  mutating func makeUnique() { tail.makeUnique() }
+  mutating func setExclusive(_ isExclusive: Bool) { tail.setExclusive(isExclusive) }
 
-  /// Lets the first leaf grow to the size of a leaf, and then begins the next one.
   @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
-  private mutating func makeRoom() {
-    guard tail.count == Self.leafSize else { return tail.grow() }
+  private mutating func startNewLeaf() {
+    // Snapshots share full leaves, so only the tail takes part in a batch of writes.
+    let isExclusive = tail.isExclusive
+    tail.setExclusive(false)
     leaves.append(tail)
     filed += Self.leafSize
     tail = UniqueBuffer(capacity: Self.leafSize)
+    tail.setExclusive(isExclusive)
     if leaves.count == Self.groupSize {
       groups.append(leaves)
       grouped += Self.groupSize

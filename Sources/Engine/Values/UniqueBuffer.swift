@@ -1,46 +1,52 @@
-/// A list whose copies share memory until one of them is changed, like those of an array.
+/// A copy-on-write array that can check for sharing once for a whole batch of writes.
 ///
-/// Before a change, the caller has to call `makeUnique`, and once is enough for many events. An array would
-/// check at each write, which is most of the cost of a small event.
+/// `Array` calls into the runtime on every write to ask whether its storage is shared, which makes the engine
+/// 25 to 45% slower. This type does the same by default, but skips the call between `setExclusive(true)` and
+/// `setExclusive(false)`. Don't copy a buffer in between: if such a copy is still alive when the batch ends
+/// or the buffer grows, the program traps. Indices are checked in every build.
 struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
-  private final class Memory {
+  private final class Storage {
     let base: UnsafeMutablePointer<Element>
-    let capacity: Int
-    /// The number of elements. It is behind a pointer, so that Swift need not check for exclusive access when
-    /// it is written.
+    /// The number of elements to destroy. A stored property would cost an exclusivity check on each append.
     let count: UnsafeMutablePointer<Int>
+
     init(capacity: Int) {
-      self.capacity = capacity
       base = .allocate(capacity: capacity)
       count = .allocate(capacity: 1)
       count.initialize(to: 0)
     }
+
     deinit {
       base.deinitialize(count: count.pointee)
       base.deallocate()
       count.deallocate()
     }
   }
-  private var memory: Memory
-  fileprivate var base: UnsafeMutablePointer<Element>
-  private(set) var count = 0
-  /// Where `memory` has the count as well, because it must know how many elements to destroy. It lags
-  /// behind for elements without references, which need not be destroyed.
-  private var end: UnsafeMutablePointer<Int>
+
+  private var storage: Storage
+  // Keeping the storage's pointers here as well saves a load on every access.
+  private var base: UnsafeMutablePointer<Element>
+  private var storageCount: UnsafeMutablePointer<Int>
   private var capacity: Int
+  private(set) var count = 0
+  /// Whether a batch of writes is in progress, so the storage is known not to be shared.
+  private(set) var isExclusive = false
 
   init(capacity: Int) {
-    memory = Memory(capacity: Swift.max(1, capacity))
-    base = memory.base
-    end = memory.count
-    self.capacity = memory.capacity
+    self.capacity = Swift.max(1, capacity)
+    storage = Storage(capacity: self.capacity)
+    base = storage.base
+    storageCount = storage.count
   }
+
   init(repeating element: Element, count: Int) {
+    precondition(count >= 0, "negative count")
     self.init(capacity: count)
     base.initialize(repeating: element, count: count)
     self.count = count
-    end.pointee = count
+    storageCount.pointee = count
   }
+
   init(_ elements: some Collection<Element>) {
     self.init(capacity: elements.count)
     for element in elements { append(element) }
@@ -49,115 +55,120 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   subscript(index: Int) -> Element {
     @inline(__always)
     unsafeAddress {
-      assert(UInt(bitPattern: index) < UInt(bitPattern: count), "no element there")
+      checkIndex(index)
       return UnsafePointer(base + index)
     }
     @inline(__always)
     unsafeMutableAddress {
-      assertUnique()
-      assert(UInt(bitPattern: index) < UInt(bitPattern: count), "no element there")
+      prepareToWrite()
+      checkIndex(index)
       return base + index
     }
   }
 
   @inline(__always)
   mutating func append(_ element: Element) {
-    if _slowPath(isFull) { grow() }
-    appendWithinCapacity(element)
-  }
-  var isFull: Bool { count == capacity }
-  /// - Precondition: the list is not full.
-  @inline(__always)
-  mutating func appendWithinCapacity(_ element: Element) {
-    assertUnique()
-    assert(!isFull, "no room there")
-    let place = count
-    (base + place).initialize(to: element)
-    count = place &+ 1
-    if !_isPOD(Element.self) { end.pointee = place &+ 1 }
+    prepareToWrite()
+    if _slowPath(count == capacity) { grow() }
+    let index = count
+    (base + index).initialize(to: element)
+    count = index &+ 1
+    storageCount.pointee = index &+ 1
   }
 
-  /// Replaces `count` elements from `place` on with the elements of another list from `start` on.
+  /// Replaces `count` elements, starting at `index`, with those of `other` starting at `start`.
   @inline(__always)
-  mutating func overwrite(from place: Int, with other: UniqueBuffer, from start: Int, count: Int) {
-    assertUnique()
-    precondition(place + count <= self.count && start + count <= other.count, "no elements there")
-    (base + place).update(from: other.base + start, count: count)
+  mutating func overwrite(from index: Int, with other: UniqueBuffer, from start: Int, count: Int) {
+    prepareToWrite()
+    checkRange(from: index, count: count)
+    other.checkRange(from: start, count: count)
+    (base + index).update(from: other.base + start, count: count)
   }
 
-  /// Moves the elements at some indexes into an array. The list must not be used until `putBack` has them.
+  /// Lends the elements at the selected indices to `body`, as an array.
   ///
-  /// A copy would count each reference in each element twice. For the nodes that invariants read after every
-  /// event, that took two thirds of the time of the check.
+  /// The elements are moved out and back, because retaining and releasing copies of the nodes took two thirds
+  /// of the time spent checking invariants.
+  ///
+  /// - Precondition: `isSelected` gives the same answers before and after `body`.
   @inline(__always)
-  mutating func takeOut(where isTaken: (Int) -> Bool) -> [Element] {
-    assertUnique()
-    return Array(unsafeUninitializedCapacity: count) { [base, count] array, taken in
-      for index in 0..<count where isTaken(index) {
-        (array.baseAddress.unsafelyUnwrapped + taken).moveInitialize(from: base + index, count: 1)
-        taken += 1
-      }
+  mutating func withElements(at isSelected: (Int) -> Bool, _ body: ([Element]) -> Void) {
+    prepareToWrite()
+    var selected: [Element] = []
+    selected.reserveCapacity(count)
+    for index in 0..<count where isSelected(index) { selected.append((base + index).move()) }
+    body(selected)
+    for index in (0..<count).reversed() where isSelected(index) {
+      (base + index).initialize(to: selected.removeLast())
     }
-  }
-  /// Moves the elements back. `isTaken` must name the same indexes as it did for `takeOut`.
-  @inline(__always)
-  mutating func putBack(_ array: inout [Element], where isTaken: (Int) -> Bool) {
-    for index in (0..<count).reversed() where isTaken(index) {
-      (base + index).initialize(to: array.removeLast())
-    }
+    precondition(selected.isEmpty, "the selection changed")
   }
 
-  /// Copies the elements if another list shares them.
+  /// Begins or ends a batch of writes that don't check for sharing.
   @inline(__always)
-  mutating func makeUnique() {
-    if !isKnownUniquelyReferenced(&memory) { copy() }
+  mutating func setExclusive(_ isExclusive: Bool) {
+    if self.isExclusive { checkNotCopied() } else { makeUnique() }
+    self.isExclusive = isExclusive
   }
 
-  // Copying and growing are rare. Inlined, they would take registers from every append, and be compiled
-  // again for each system.
+  @inline(__always)
+  private mutating func prepareToWrite() {
+    if _slowPath(!isExclusive) { makeUnique() }
+    assert(isKnownUniquelyReferenced(&storage), "the buffer was copied during a batch of writes")
+  }
+
+  private mutating func checkNotCopied() {
+    precondition(isKnownUniquelyReferenced(&storage), "the buffer was copied during a batch of writes")
+  }
+
+  @inline(__always)
+  private func checkIndex(_ index: Int) {
+    // As an unsigned number, a negative index is too large, so one comparison checks both bounds.
+    precondition(UInt(bitPattern: index) < UInt(bitPattern: count), "index out of range")
+  }
+
+  @inline(__always)
+  private func checkRange(from start: Int, count: Int) {
+    precondition(start >= 0 && count >= 0 && count <= self.count &- start, "range out of bounds")
+  }
+
+  // The slow paths stay out of line, so that they don't take registers from every write.
   @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
-  private mutating func copy() {
-    let fresh = Memory(capacity: capacity)
-    fresh.base.initialize(from: base, count: count)
-    fresh.count.pointee = count
-    adopt(fresh)
-  }
-  /// Doubles the capacity.
-  @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
-  mutating func grow() {
-    assertUnique()
-    let fresh = Memory(capacity: capacity * 2)
-    fresh.base.moveInitialize(from: base, count: count)
-    fresh.count.pointee = count
-    end.pointee = 0
-    adopt(fresh)
-  }
-  private mutating func adopt(_ fresh: Memory) {
-    memory = fresh
-    base = fresh.base
-    end = fresh.count
-    capacity = fresh.capacity
+  private mutating func makeUnique() {
+    if isKnownUniquelyReferenced(&storage) { return }
+    let copy = Storage(capacity: capacity)
+    copy.base.initialize(from: base, count: count)
+    adopt(copy)
   }
 
-  /// Checks in debug builds that no copy shares the memory. Otherwise a change would change the copy as well.
-  @inline(__always)
-  fileprivate mutating func assertUnique() {
-    assert(isKnownUniquelyReferenced(&memory), "a shared list is changed: makeUnique comes first")
+  @inline(never)
+  private mutating func grow() {
+    checkNotCopied()
+    capacity *= 2
+    let larger = Storage(capacity: capacity)
+    larger.base.moveInitialize(from: base, count: count)
+    storageCount.pointee = 0
+    adopt(larger)
+  }
+
+  private mutating func adopt(_ newStorage: Storage) {
+    storage = newStorage
+    base = newStorage.base
+    storageCount = newStorage.count
+    storageCount.pointee = count
   }
 }
 
 extension UniqueBuffer where Element == UInt32 {
-  /// Sets each of `count` elements from `place` on to the maximum of itself and the element of another list,
-  /// whose elements are taken from `start` on.
+  /// Raises `count` elements, starting at `index`, to at least those of `other` starting at `start`.
   @inline(__always)
-  mutating func raise(from place: Int, to other: UniqueBuffer, from start: Int, count: Int) {
-    assertUnique()
-    precondition(place + count <= self.count && start + count <= other.count, "no elements there")
-    let own = base + place
-    let its = other.base + start
-    for index in 0..<count where its[index] > own[index] { own[index] = its[index] }
+  mutating func raise(from index: Int, to other: UniqueBuffer, from start: Int, count: Int) {
+    prepareToWrite()
+    checkRange(from: index, count: count)
+    other.checkRange(from: start, count: count)
+    let target = base + index
+    let source = other.base + start
+    for offset in 0..<count where source[offset] > target[offset] { target[offset] = source[offset] }
   }
 }
 

@@ -170,7 +170,6 @@ struct CycleSearch {
     return nil
   }
 
-  @inline(never)
   private mutating func visit(
     _ node: Int, _ progress: CyclePattern.Progress, from parent: Int, by edge: Int, _ home: Int,
     _ components: Components, _ list: inout [Int]

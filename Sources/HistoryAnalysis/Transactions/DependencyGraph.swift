@@ -110,7 +110,6 @@ struct Row {
 
   /// Links one transaction to all members in the range except those at `places`, which must be in
   /// ascending order.
-  @inline(never)
   func link(
     _ from: Int, _ range: Range<Int>, except places: [Int], _ kind: DependencyGraph.Kind,
     _ label: DependencyGraph.Label, in graph: inout DependencyGraph

@@ -138,7 +138,7 @@ extension RegisterVersions {
   ) {
     for read in reads {
       // The members of a row are in ascending order.
-      let own = row.members.partition { $0 >= read.transaction }
+      let own = row.members.partitioningIndex { $0 >= read.transaction }
       row.link(
         read.transaction, 0..<row.members.count,
         except: own < row.members.count && row.members[own] == read.transaction ? [own] : [], .rw,
@@ -163,7 +163,7 @@ extension RegisterVersions {
     for (place, seen) in values.enumerated() { placeOfWriter[seen.writer] = place }
     for (place, seen) in values.enumerated() {
       guard let end = seen.firstEnd else { continue }
-      let newer = values.partition { $0.lastBegin > end }..<values.count
+      let newer = values.partitioningIndex { $0.lastBegin > end }..<values.count
       var label = DependencyGraph.Label(key: key, element: seen.element)
       row.link(seen.writer, newer, except: [place], [.ww, .timed], label, in: &graph)
       for read in readers[seen.element] {

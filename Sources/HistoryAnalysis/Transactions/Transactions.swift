@@ -136,7 +136,7 @@ extension DependencyGraph {
       let row = Row(sorted, in: &self)
       for member in sorted where history.call(member).outcome == .ok {
         guard let end = history.call(member).returned else { continue }
-        let first = sorted.partition { history.call($0).invoked > end }
+        let first = sorted.partitioningIndex { history.call($0).invoked > end }
         row.link(member, first..<sorted.count, kind, Label(), in: &self)
       }
     }

@@ -52,10 +52,7 @@ struct LessonReader {
   }
 
   var sortedProblems: [Diagnostic] {
-    let order = problems.enumerated().sorted {
-      ($0.element.line, $0.element.column, $0.offset) < ($1.element.line, $1.element.column, $1.offset)
-    }
-    return order.prefix(LessonSource.problemLimit).map(\.element)
+    Array(problems.sorted { ($0.line, $0.column) < ($1.line, $1.column) }.prefix(LessonSource.problemLimit))
   }
 
   mutating func report(_ all: [Diagnostic]) { problems += all }

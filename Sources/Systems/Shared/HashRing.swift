@@ -46,13 +46,8 @@ struct HashRing: Sendable {
   }
   /// The index of the first token at the place or behind it. Behind the last token, the ring begins again.
   private func index(at place: UInt64) -> Int {
-    var low = 0
-    var high = tokens.count
-    while low < high {
-      let middle = (low + high) / 2
-      if tokens[middle].place < place { low = middle + 1 } else { high = middle }
-    }
-    return low == tokens.count ? 0 : low
+    let index = tokens.partitioningIndex { $0.place >= place }
+    return index == tokens.count ? 0 : index
   }
 
   /// The place of a text on the ring: FNV-1a, whose bits are mixed once more because texts of similar ends

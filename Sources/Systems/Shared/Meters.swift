@@ -11,13 +11,7 @@ struct SlidingWindowCounter: Sendable {
     if times.count >= 1_024 { times.removeFirst(times.count - count(at: time)) }
   }
   func count(at now: Int64) -> Int {
-    var low = 0
-    var high = times.count
-    while low < high {
-      let middle = (low + high) / 2
-      if times[middle] + 1_000_000 > now { high = middle } else { low = middle + 1 }
-    }
-    return times.count - low
+    times.count - times.partitioningIndex { $0 + 1_000_000 > now }
   }
 }
 
