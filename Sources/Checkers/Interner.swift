@@ -1,7 +1,6 @@
 /// Gives distinct elements the numbers 0, 1, 2, ... in the order in which they first appear.
 ///
-/// It's inlinable so that `HistoryAnalysis` can specialize it. Both modules mark long functions
-/// `@inline(never)` where the optimizer would otherwise copy them into many callers, which slows the build.
+/// It's inlinable so that `HistoryAnalysis` can specialize it.
 @frozen public struct Interner<Element: Hashable> {
   @usableFromInline var all: [Element] = []
   @usableFromInline var numbers: [Element: Int] = [:]

@@ -106,7 +106,7 @@ import Testing
 
   /// Files that touch the disk.
   private static let withPlatform: Set = [
-    "Sources/Lessons/Course/LessonShelf.swift", "Sources/Sessions/TextFile.swift",
+    "Sources/Lessons/Course/LessonShelf.swift", "Sources/Sessions/Files/TextFile.swift",
   ]
 
   @Test(arguments: deterministic) func platformIsOnlyWhereFilesAreTouched(_ target: String) throws {

@@ -83,14 +83,8 @@ public struct Effects<N: Node>: Sendable {
   @inline(__always)
   mutating func clear() {
     count = 0
-    if !rare.isEmpty { rare.clear() }
+    if !rare.isEmpty { rare.removeAll(keepingCapacity: true) }
   }
-}
-
-extension [RareEffect] {
-  /// Not inlined, so that it is compiled once and not for each system.
-  @inline(never)
-  fileprivate mutating func clear() { removeAll(keepingCapacity: true) }
 }
 
 /// One request of a handler.

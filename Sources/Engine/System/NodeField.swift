@@ -7,7 +7,6 @@ public struct NodeField<N: Node>: Sendable {
   /// - Parameters:
   ///   - god: whether only an observer who sees all nodes can know the value.
   ///   - belief: what the field claims about other nodes.
-  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   public init(
     _ name: String, _ type: ValueType, _ sentence: String, god: Bool = false, believes belief: Belief? = nil,
     _ value: @escaping @Sendable (N) -> Value
@@ -32,16 +31,13 @@ public struct Badge: Sendable {
 
 extension Node {
   public var badge: Badge { Badge() }
-  /// The badge and the values of all fields. It is compiled once for all systems, to keep builds short.
+  /// The badge and the values of all fields.
   public var inspection: Inspection {
-    @inline(never) @_semantics("optimize.sil.specialize.generic.never")
-    get {
-      let all = Self.fields
-      let badge = badge
-      var fields: [Field] = []
-      fields.reserveCapacity(all.count)
-      for field in all { fields.append(Field(name: field.schema.name, value: field.value(self))) }
-      return Inspection(badge: badge.text, tone: badge.tone, isSpare: badge.isSpare, fields: fields)
-    }
+    let all = Self.fields
+    let badge = badge
+    var fields: [Field] = []
+    fields.reserveCapacity(all.count)
+    for field in all { fields.append(Field(name: field.schema.name, value: field.value(self))) }
+    return Inspection(badge: badge.text, tone: badge.tone, isSpare: badge.isSpare, fields: fields)
   }
 }

@@ -100,8 +100,10 @@ public struct Simulation<S: System>: Sendable {
     finish(handlerCall)
   }
 
-  /// Handles the events that are rare. The attribute keeps it from being compiled for each system. Together
-  /// with the attribute of `init`, it saves a quarter of the build time of a system's generic part.
+  /// Handles the infrequent events.
+  ///
+  /// `@_semantics` compiles this method once instead of specializing it for every system. Here and on `init`,
+  /// it saves a quarter of the time that it takes to compile a system's `Simulation`.
   @inline(never)
   @_semantics("optimize.sil.specialize.generic.never")
   private mutating func runRarely(_ handlerCall: HandlerCall, by node: Int) {

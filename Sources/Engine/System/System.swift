@@ -160,10 +160,9 @@ public struct Parameter<S: System>: Sendable {
   }
 }
 
-/// The kinds of parameter. They are made once in a process, so they are not compiled for each system.
+// MARK: Kinds of parameter
+
 extension Parameter {
-  @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
   public static func time(
     _ name: String, _ path: WritableKeyPath<S, Duration> & Sendable, _ range: ClosedRange<Duration>,
     _ sentence: String
@@ -178,8 +177,6 @@ extension Parameter {
         return true
       }, limits: range.lowerBound.inMicroseconds...range.upperBound.inMicroseconds)
   }
-  @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
   public static func count(
     _ name: String, _ path: WritableKeyPath<S, Int> & Sendable, _ range: ClosedRange<Int>, _ sentence: String
   ) -> Parameter {
@@ -194,8 +191,6 @@ extension Parameter {
   }
   /// The number of nodes. `SystemDescription.nodes` has the usual ones. With another number, the first of
   /// them take part, or more with names such as `n13`. The engine sets the property before it boots a node.
-  @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
   public static func nodes(
     _ name: String, _ path: WritableKeyPath<S, Int> & Sendable, _ range: ClosedRange<Int>, _ sentence: String
   ) -> Parameter {
@@ -203,8 +198,6 @@ extension Parameter {
     parameter.isNodeCount = true
     return parameter
   }
-  @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
   public static func flag(
     _ name: String, _ path: WritableKeyPath<S, Bool> & Sendable, _ sentence: String
   ) -> Parameter {
@@ -218,8 +211,6 @@ extension Parameter {
       })
   }
   /// A parameter whose values are the cases of an enum.
-  @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
   public static func choice<Choice>(
     _ name: String, _ path: WritableKeyPath<S, Choice> & Sendable, _ sentence: String
   ) -> Parameter where Choice: RawRepresentable<String> & CaseIterable & Sendable {

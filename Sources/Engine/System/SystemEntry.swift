@@ -50,9 +50,6 @@ public struct UnknownSystem: Error, Hashable, Sendable, CustomStringConvertible 
 
 extension Schema {
   /// The schema of a system: what it defines itself, and what every system has.
-  /// It runs rarely, so it is not compiled for each system.
-  @inline(never)
-  @_semantics("optimize.sil.specialize.generic.never")
   public static func of<S: System>(_ type: S.Type) -> Schema {
     let defaults = S()
     let parameters = S.parameters.map { $0.schema(of: defaults) }

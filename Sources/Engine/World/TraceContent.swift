@@ -79,29 +79,20 @@ public struct Note: Equatable, Sendable, ExpressibleByStringInterpolation {
   public enum Part: Equatable, Sendable { case text(String), value(Value) }
   public private(set) var parts: [Part] = []
 
-  @inline(never)
   public init(stringLiteral text: String) { parts = [.text(text)] }
   public init(stringInterpolation: StringInterpolation) { parts = stringInterpolation.parts }
 
-  /// Its functions are not inlined, because they would be compiled again for each part of each note.
   public struct StringInterpolation: StringInterpolationProtocol {
     fileprivate var parts: [Part] = []
     public init(literalCapacity: Int, interpolationCount: Int) {}
-    @inline(never)
     public mutating func appendLiteral(_ literal: String) { append(literal) }
-    @inline(never)
     public mutating func appendInterpolation(_ node: NodeID) { parts.append(.value(.node(node))) }
-    @inline(never)
     public mutating func appendInterpolation(_ time: Duration) { parts.append(.value(.time(time))) }
-    @inline(never)
     public mutating func appendInterpolation(_ value: Value) { parts.append(.value(value)) }
-    @inline(never)
     public mutating func appendInterpolation(_ other: Note) { parts += other.parts }
-    @inline(never)
     public mutating func appendInterpolation(_ content: some CustomStringConvertible) {
       append(content.description)
     }
-    @inline(never)
     private mutating func append(_ text: String) {
       if text.isEmpty { return }
       if case .text(let before)? = parts.last {
