@@ -25,7 +25,7 @@ extension EDN {
   /// The indices of the elements in sorted order: integers by value, then all others by their text.
   private static func order(of elements: [EDN]) -> [Int] {
     let texts = elements.map(\.description)
-    return places(elements.count) { a, b in
+    return elements.indices.sorted { a, b in
       switch (elements[a].form, elements[b].form) {
       case (.int(let a), .int(let b)): a < b
       case (.int, _): true
