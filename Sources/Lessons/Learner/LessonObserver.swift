@@ -11,7 +11,7 @@ struct LessonObserver: Observer {
   }
   /// The evaluators of the goal's parts, in order.
   var parts: [Evaluator]
-  /// The values of the parts that read other runs; nil for the others. `LessonRun.refresh` updates them.
+  /// The values of the parts that read other runs; nil for the others. `update` sets them.
   var answers: [Bool?]
   var watchers: [Watcher]
   /// The columns of the table of runs, evaluated for this run.
@@ -42,6 +42,16 @@ struct LessonObserver: Observer {
     }
     check(world)
   }
+
+  /// Rechecks the goal between events, since the learner's actions, other runs or time alone can reach it.
+  mutating func update(in world: any World, evidence: LearnerState, runs: BookmarkedRuns) {
+    self.evidence = evidence
+    for index in parts.indices where answers[index] == false {
+      answers[index] = parts[index].holds(in: world, evidence: evidence, runs: runs)
+    }
+    check(world)
+  }
+
   /// Whether each part of the goal holds now.
   func marks(_ world: any World) -> [Bool] { parts.indices.map { holds($0, in: world) } }
   private func holds(_ part: Int, in world: any World) -> Bool {

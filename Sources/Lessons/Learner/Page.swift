@@ -21,6 +21,8 @@ package struct Page: Equatable, Sendable {
   package var allowed: Allowed?
   package var hints: [Hints] = []
 
+  var goal: Goal? { if case .goal(let goal, _) = task { goal } else { nil } }
+  var isPrediction: Bool { if case .question(_, isPrediction: true) = task { true } else { false } }
   var isStretch: Bool { if case .goal(_, isStretch: true) = task { true } else { false } }
   /// The name under which it is kept that the goal was reached; nil without one.
   var goalID: String? {
@@ -57,6 +59,56 @@ package struct Page: Equatable, Sendable {
     case .run(let run): run.name
     case .contrast(let contrast): contrast.name
     default: allowed?.reset ?? (isStretch && allowed == nil ? "stretch" : nil)
+    }
+  }
+
+  /// Whether the page has a run of the learner's own, which can begin again at any time.
+  var hasOwnRun: Bool { goal != nil && (allowed?.reset != nil || isStretch) }
+
+  /// Whether the page permits no command that changes a run.
+  var isReadOnly: Bool {
+    switch task {
+    case .read, .question, .run, .contrast: true
+    case .act, .await: false
+    case .goal(let goal, _):
+      allowed.map { allowed in
+        allowed.reset == nil && !allowed.commands.isEmpty
+          && !allowed.commands.contains(where: CommandText.names.contains)
+      } ?? goal.parts.allSatisfy(\.condition.asksRuns)
+    }
+  }
+
+  /// The sentence that Enter shows while the task is open.
+  var reminder: String {
+    switch task {
+    case .read, .run: ""
+    case .question: "Pick an option first: press its number."
+    case .act, .await: "Press Enter again to continue."
+    case .goal(_, isStretch: true): "Press Enter again to skip this for now."
+    case .goal: "Not reached yet" + (hints.isEmpty ? "" : " (H for a hint)") + ". Press Enter again to skip."
+    case .contrast: "Press R to replay with one setting changed, or Enter again to skip it."
+    }
+  }
+
+  /// The names in the code spans of the prose.
+  var namesInProse: [String] {
+    prose.flatMap(\.spans).flatMap { span -> [String] in
+      guard case .code(let text) = span else { return [] }
+      return text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init)
+    }
+  }
+
+  /// Whether the scripted run or the learner's own run of that name begins on this page.
+  func begins(runNamed name: String) -> Bool {
+    if case .run(let run) = task { run.name == name } else { allowed?.reset == name }
+  }
+
+  /// Whether the prose describes the end of a run, and not the moment at the playhead.
+  func isAboutFinishedRun(at stage: LessonRun.Stage) -> Bool {
+    switch task {
+    case .read, .question: true
+    case .run, .contrast: stage == .done
+    case .act, .await, .goal: false
     }
   }
 
@@ -108,11 +160,23 @@ extension Step {
 }
 
 extension Lesson {
-  /// Every page in the order of the file, with the indices of its step and of the page within that step.
-  var placedPages: [(place: [Int], page: Page)] {
-    steps.enumerated().flatMap { step, content in
-      Page.pages(of: content).enumerated().map { ([step, $0.offset], $0.element) }
+  /// Returns the client operations in the scripted runs up to a step and in the solutions of its goals,
+  /// without duplicates.
+  func operations(upToStep index: Int) -> [Command] {
+    let goals = steps[index].blocks.compactMap { block -> String? in
+      switch block.content {
+      case .goal(let goal), .stretch(let goal): goal.id
+      default: nil
+      }
     }
+    let blocks = steps[...index].flatMap(\.blocks)
+    let runs = blocks.compactMap { if case .run(let run) = $0.content { run.script.commands } else { nil } }
+    let solved = goals.flatMap(solutions).map(\.script.commands)
+    var operations: [Command] = []
+    for command in ([scenario.script] + runs + solved).joined().map(\.content) {
+      if case .call = command, !operations.contains(command) { operations.append(command) }
+    }
+    return operations
   }
 
   /// The names of the earlier runs that a step and those after it refer to: the last one, and those that a
@@ -143,37 +207,5 @@ extension Lesson {
     var layout = steps[...step].compactMap(\.layout).reduce(Layout()) { $0.replaced(by: $1) }
     layout.events = steps[step].layout?.events ?? []
     return layout
-  }
-}
-
-extension LessonRun {
-  /// What clients ask for in the runs up to this step, and in the solutions of its own goals, each once.
-  /// These are the operations that somebody wants to try here.
-  package var operations: [Command] {
-    let goals = step.blocks.compactMap { block -> String? in
-      switch block.content {
-      case .goal(let goal), .stretch(let goal): goal.id
-      default: nil
-      }
-    }
-    let blocks = lesson.steps[...stepIndex].flatMap(\.blocks)
-    let runs = blocks.compactMap { if case .run(let run) = $0.content { run.script.commands } else { nil } }
-    let solutions = goals.flatMap(lesson.solutions).map(\.script.commands)
-    var operations: [Command] = []
-    for command in ([lesson.scenario.script] + runs + solutions).joined().map(\.content) {
-      if case .call = command, !operations.contains(command) { operations.append(command) }
-    }
-    return operations
-  }
-
-  /// The names in code spans of the prose, for this page first and then for earlier pages.
-  package var namesInProse: [String] {
-    let before = lesson.steps[..<stepIndex].map { Page.pages(of: $0) }.joined()
-    let pages = Array(before) + pages.prefix(pageIndex + 1)
-    let spans = pages.reversed().flatMap { $0.prose.flatMap(\.spans) }
-    return spans.flatMap { span -> [String] in
-      guard case .code(let text) = span else { return [] }
-      return text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init)
-    }
   }
 }

@@ -1,0 +1,48 @@
+/// Identifies a page by the index of its step and its index within that step.
+struct PagePosition: Hashable, Comparable, Sendable {
+  static let first = PagePosition(step: 0, page: 0)
+
+  let step: Int
+  let page: Int
+
+  static func < (lhs: Self, rhs: Self) -> Bool { (lhs.step, lhs.page) < (rhs.step, rhs.page) }
+}
+
+/// Every page of a lesson, in the order of the file.
+struct LessonOutline: Sendable {
+  struct Entry: Sendable {
+    let position: PagePosition
+    let page: Page
+  }
+
+  let entries: [Entry]
+
+  init(_ lesson: Lesson) {
+    entries = lesson.steps.enumerated().flatMap { stepIndex, step in
+      Page.pages(of: step).enumerated().map { pageIndex, page in
+        Entry(position: PagePosition(step: stepIndex, page: pageIndex), page: page)
+      }
+    }
+  }
+
+  func entries(before position: PagePosition) -> ArraySlice<Entry> {
+    entries.prefix { $0.position < position }
+  }
+
+  func entries(after position: PagePosition) -> ArraySlice<Entry> {
+    entries.drop { $0.position <= position }
+  }
+
+  /// Returns the pages from a prediction through the one that scores it. The result is empty for a quiz, and
+  /// for a prediction that nothing scores.
+  func entries(testing question: String) -> ArraySlice<Entry> {
+    let rest = entries.drop { $0.page.question?.id != question }
+    guard rest.first?.page.isPrediction == true, let test = rest.firstIndex(where: \.page.scoresPredictions)
+    else { return [] }
+    return rest[...test]
+  }
+
+  func hasRun(before position: PagePosition) -> Bool {
+    entries(before: position).contains { $0.page.runName != nil }
+  }
+}

@@ -1,0 +1,61 @@
+import Conditions
+import Engine
+import Sessions
+
+/// Evaluates the live values in a page's prose, and caches them until the run or the learner's state changes.
+struct LiveValues: Sendable {
+  /// What the values depend on besides the session.
+  struct Context: Equatable, Sendable {
+    let isDone: Bool
+    /// Whether values are read at the end of the run, wherever the playhead is.
+    let readsEnd: Bool
+    let evidence: LearnerState
+  }
+
+  private struct CacheKey: Equatable {
+    let generation: Int
+    let eventCount: Int
+    let now: Instant
+    let end: Instant
+    let bookmarkCount: Int
+    let context: Context
+
+    init(_ session: Session, _ context: Context) {
+      generation = session.generation
+      eventCount = session.world.eventCount
+      now = session.now
+      end = session.end
+      bookmarkCount = session.bookmarks.count
+      self.context = context
+    }
+  }
+
+  private var key: CacheKey?
+  private var values: [CheckedCondition: Value?] = [:]
+
+  /// Fills the cache, unless it's still valid.
+  mutating func update(_ conditions: [CheckedCondition], in session: Session, context: Context) {
+    let newKey = CacheKey(session, context)
+    guard key != newKey else { return }
+    key = newKey
+    values = [:]
+    for condition in conditions where values[condition] == nil {
+      values[condition] = .some(Self.evaluate(condition, in: session, context: context))
+    }
+  }
+
+  /// Returns the value of a condition, from the cache if possible; nil if the value is missing.
+  func value(of condition: CheckedCondition, in session: Session, context: Context) -> Value? {
+    if let cached = values[condition], key == CacheKey(session, context) { return cached }
+    return Self.evaluate(condition, in: session, context: context)
+  }
+
+  private static func evaluate(_ condition: CheckedCondition, in session: Session, context: Context) -> Value?
+  {
+    // Reading other runs replays them, so they are passed only if the value needs them.
+    let runs = condition.asksRuns ? BookmarkedRuns(runs: session.bookmarks) : nil
+    let world = context.readsEnd ? session.worldAtEnd : session.world
+    let value = Evaluator(condition).value(in: world, evidence: context.evidence, runs: runs)
+    return value == .none ? nil : value
+  }
+}

@@ -1,0 +1,54 @@
+import Engine
+import Sessions
+
+/// The run that was played on each page, kept so that the learner can go back and forth.
+struct PageRuns: Sendable {
+  /// Oldest first, with at most one run per page.
+  private var played: [(position: PagePosition, run: Run)] = []
+
+  init() {}
+
+  /// Recovers the runs of some pages from a session's bookmarks.
+  init(bookmarkedIn session: Session, on pages: some Sequence<LessonOutline.Entry>) {
+    for entry in pages {
+      guard let name = entry.page.runName, let run = session.bookmark(named: name) else { continue }
+      record(run, at: entry.position)
+    }
+  }
+
+  var isEmpty: Bool { played.isEmpty }
+  /// The end of the longest run; nil if no time has passed in any of them.
+  var longestEnd: Instant? { played.map(\.run.end.instant).filter { $0 > .zero }.max() }
+
+  subscript(position: PagePosition) -> Run? { played.last { $0.position == position }?.run }
+
+  mutating func record(_ run: Run, at position: PagePosition) {
+    played.removeAll { $0.position == position }
+    played.append((position, run))
+  }
+
+  func mostRecent(among positions: [PagePosition]) -> Run? {
+    played.last { positions.contains($0.position) }?.run
+  }
+
+  /// Returns the run that a page without its own refers to, and whether it's the learner's or a scripted one.
+  func latest(before position: PagePosition, in outline: LessonOutline) -> (run: Run, isOwn: Bool)? {
+    for entry in outline.entries(before: position).reversed() where entry.page.runName != nil {
+      if let run = self[entry.position] {
+        return (run, entry.page.allowed?.reset != nil || entry.page.isStretch)
+      }
+      // A contrast without a replay leaves the earlier run on the screen. Any other page has replaced it.
+      if !entry.page.isContrast { return nil }
+    }
+    return nil
+  }
+
+  /// Returns the run whose settings a page can keep. That's the one on the screen, unless the learner has
+  /// come back from a later page.
+  func settingsSource(for position: PagePosition, in outline: LessonOutline, session: Session) -> Run {
+    guard outline.entries(after: position).contains(where: { $0.page.runName == session.name }) else {
+      return session.run
+    }
+    return outline.entries(before: position).compactMap { self[$0.position] }.last ?? session.run
+  }
+}

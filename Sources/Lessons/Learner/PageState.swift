@@ -1,0 +1,62 @@
+import Engine
+
+extension LessonRun {
+  package enum Stage: Hashable, Sendable {
+    /// The task of the page is not done yet.
+    case open
+    /// The task is done, and Enter goes on.
+    case done
+  }
+}
+
+/// Everything that lasts only as long as the learner stays on a page. Opening a page replaces it.
+struct PageState: Sendable {
+  var stage = LessonRun.Stage.open
+  /// Whether the task was already done when the page opened, so the learner hasn't read the prose yet.
+  var wasDoneAtOnce = false
+  /// Whether the learner got here by a skip that left something out.
+  var followsSkip = false
+  /// Whether Enter was pressed while the task was open. The next Enter skips the task.
+  var wasWarned = false
+
+  /// The chosen option, as it's numbered on the screen.
+  var picked: Int?
+  /// How sure the learner is of that option, from 1 to 3.
+  var confidence: Int?
+  /// The ids of the predictions that this page's run has scored.
+  var scored: [String] = []
+  var hints: HintLadder
+
+  /// The end of a contrast's replay; nil until the replay begins.
+  var replayEnd: Instant?
+  /// The end of the earlier run that this page only refers to; nil if the learner may continue it.
+  var earlierRunEnd: Instant?
+  /// Whether the learner changed a run that was only meant to be watched, which lets it play past its end.
+  var hasChangedRun = false
+  /// The sentence of the watch that last paused the run, and when it fired.
+  var alert: (sentence: String, time: Instant)?
+  var liveValues = LiveValues()
+
+  /// Creates the state of a page whose task is open.
+  init(_ page: Page) {
+    hints = HintLadder(page)
+  }
+
+  /// Creates the state of a page, taking into account what the learner has already answered and reached.
+  init(_ page: Page, answers: AnswerSheet, tasks: TaskRecord) {
+    self.init(page)
+    switch page.task {
+    case .read: stage = .done
+    case .question(let question, _):
+      guard let answer = answers.answer(to: question.id) else { break }
+      picked = question.place(of: answer)
+      confidence = answer.sure
+      stage = .done
+    case .goal:
+      let isReached = page.goalID.map(tasks.reachedGoals.contains) == true
+      if isReached || tasks.reachedStretchEarlier(on: page) { stage = .done }
+    case .act: if page.allowed?.holdsTime == true { stage = .done }
+    case .run, .contrast, .await: break
+    }
+  }
+}

@@ -1,0 +1,45 @@
+import Conditions
+import Sessions
+
+/// Everything that lasts only as long as the learner stays in a step. Opening a step replaces it.
+struct StepState: Sendable {
+  let index: Int
+  let pages: [Page]
+  /// The combined `show` fences up to this step. It's stored because every frame reads it many times.
+  let layout: Layout
+  var pageIndex = 0
+  var actions = LearnerActions()
+  /// How often the learner restarted the step without having reached its goal.
+  var tries = 0
+
+  init(_ index: Int, of lesson: Lesson) {
+    self.index = index
+    pages = Page.pages(of: lesson.steps[index])
+    layout = lesson.layout(at: index)
+  }
+}
+
+/// What the learner has done and claimed since the step was opened or restarted.
+struct LearnerActions: Sendable {
+  /// Command names in the form that conditions use, such as `node_view`.
+  var verbs: [String] = []
+  var claims = Claims()
+
+  init() {}
+
+  /// Recovers the actions from a recording whose last run is open in `session`.
+  init(recordedIn recording: Recording, replayedBy session: Session) {
+    verbs = session.run.verbs
+    for claim in recording.claims {
+      guard let judged = claim.judged(in: session.world) else { continue }
+      claims.note(judged)
+      verbs.append(claim.verb)
+    }
+    if recording.wasFogged { verbs.append("node_view") }
+  }
+
+  mutating func record(verb: String) {
+    let name = verb.replacing(" ", with: "_")
+    if !verbs.contains(name) { verbs.append(name) }
+  }
+}

@@ -1,0 +1,48 @@
+/// Which of a lesson's tasks the learner has completed or skipped, and how much help they needed.
+struct TaskRecord: Sendable {
+  private(set) var reachedGoals: [String] = []
+  /// The replays that were played to their end, by `Page.taskID`.
+  private(set) var finishedReplays: [String] = []
+  /// The goals and replays that were completed on an earlier visit. They count, but their runs may be gone,
+  /// and later pages can need those. Only a stretch goal needs no new run.
+  var earlierGoals: [String] = []
+  /// The pages whose task was skipped during this visit and hasn't been done since.
+  var skipped: Set<PagePosition> = []
+  /// The number of hints that the learner asked for on all pages.
+  private(set) var hintCount = 0
+  /// Whether a stretch goal was reached without a hint.
+  private(set) var hasReachedStretchUnaided = false
+  private var hadStretchHint = false
+
+  /// Whether a page's task was done, during this visit or an earlier one.
+  func isCompleted(_ page: Page, at position: PagePosition) -> Bool {
+    guard let id = page.taskID else { return !skipped.contains(position) }
+    return reachedGoals.contains(id) || finishedReplays.contains(id) || earlierGoals.contains(id)
+  }
+
+  /// Whether a page's task was done, and the learner didn't skip it the last time through.
+  func hasHappened(_ page: Page, at position: PagePosition) -> Bool {
+    isCompleted(page, at: position) && !skipped.contains(position)
+  }
+
+  /// Whether the page has a stretch goal that was reached on an earlier visit.
+  func reachedStretchEarlier(on page: Page) -> Bool {
+    page.isStretch && page.goalID.map(earlierGoals.contains) == true
+  }
+
+  /// Records that a page's goal was reached, or that its replay was played to the end.
+  mutating func recordCompletion(of page: Page) {
+    if page.isStretch, !hadStretchHint { hasReachedStretchUnaided = true }
+    guard let id = page.taskID else { return }
+    if page.isContrast {
+      if !finishedReplays.contains(id) { finishedReplays.append(id) }
+    } else if !reachedGoals.contains(id) {
+      reachedGoals.append(id)
+    }
+  }
+
+  mutating func recordHint(on page: Page) {
+    hintCount += 1
+    if page.isStretch { hadStretchHint = true }
+  }
+}
