@@ -38,7 +38,7 @@ struct KeyBenchmark: ParsableCommand {
     var app = App(
       files: PersonalFiles(environment: [:]), shelf: LessonShelf(.current(folder: nil), systems: .netsplit),
       theme: Theme())
-    app.see(Self.size)
+    app.resize(to: Self.size)
     try app.open(system: "heartbeat-failover")
     Self.type("seek \(length)s", into: &app)
     while app.isWorking { app.work() }

@@ -114,7 +114,7 @@ struct ScreenBenchmarkChild: ParsableCommand {
     let system = try Catalog.netsplit.entry(named: "heartbeat-failover")
     app.open(Self.scenario(system), named: "bench")
     var terminal = MeasuredTerminal(try CursesTerminal(log: files.log, environment: environment))
-    app.use(Theme(terminal.capabilities, isLight: false))
+    app.setTerminalTheme(Theme(terminal.capabilities, isLight: false))
     _ = app.update(.character(" "))
     // Play until messages fill the links.
     for _ in 0..<60 { try show(&app, on: &terminal) }
@@ -123,7 +123,7 @@ struct ScreenBenchmarkChild: ParsableCommand {
     let steady = terminal.processorTime
     let traffic = terminal.traffic
     terminal.begin()
-    _ = app.run(on: &terminal)
+    _ = EventLoop.run(&app, on: &terminal)
     terminal.terminal.close()
     func perFrame(_ time: Duration, _ frames: Int) -> String {
       decimals(3, of: seconds(time) * 1_000 / Double(max(1, frames)))

@@ -92,7 +92,7 @@ import Testing
     for (index, key) in Self.keys(2000, &random).enumerated() {
       if case .resize(let now) = key {
         size = now
-        app.see(size)
+        app.resize(to: size)
       } else {
         _ = app.update(key)
       }
@@ -146,7 +146,7 @@ import Testing
         .enter, .resize(Size(100, 30)), nil, .enter, .control("l"), .character(":"), .control("l"),
         .control("z"), .escape, nil, .character("q"), nil, .character("q"),
       ])
-    #expect(app.run(on: &terminal, longestWait: .seconds(600)) == nil)
+    #expect(EventLoop.run(&app, on: &terminal, longestWait: .seconds(600)) == nil)
     #expect(terminal.repaints == 2 && terminal.suspensions == 1)
     #expect(terminal.frames.last?.size == Size(100, 30))
   }
@@ -162,7 +162,7 @@ import Testing
     var app = home.app()
     // The first lesson starts playing by itself, so open the second.
     var terminal = MemoryTerminal(Size(80, 24), input: [.down, .enter])
-    #expect(app.run(on: &terminal, longestWait: .seconds(600)) == 1)
+    #expect(EventLoop.run(&app, on: &terminal, longestWait: .seconds(600)) == 1)
     #expect(terminal.limits.allSatisfy { $0 == nil || $0 == .zero })
   }
 

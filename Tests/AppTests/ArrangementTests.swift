@@ -172,7 +172,7 @@ import Wording
   @Test(.long)
   func `the cluster of every lesson keeps its places, however many rows a page leaves it`() throws {
     let app = AppFlowTests.Home().app()
-    for (id, _) in app.course {
+    for (id, _) in app.shelf.course {
       let scenario = try app.shelf.lesson(id).scenario
       let members = Members(scenario.system.make(scenario.setup))
       let usual = Arrangement(members, in: Rect(x: 2, y: 2, width: 76, height: Arrangement.usualHeight))

@@ -108,22 +108,23 @@ import Wording
     try Self.hour().text.write(toFile: path, atomically: true, encoding: .utf8)
     var app = home.app()
     try app.author(path)
-    app.see(size)
+    app.resize(to: size)
     // The first Enter plays the run, the second one skips to its end.
     for _ in 0..<2 { _ = app.update(.enter) }
-    func end() -> Int64 {
-      let series = app.plays[0][ChartsPanel.self].pane(app.plays[0], Theme()).series
+    func play() throws -> Play { try #require(app.play) }
+    func end() throws -> Int64 {
+      let series = try play()[ChartsPanel.self].pane(play(), Theme()).series
       return Int64(series.buckets.count) * series.width
     }
-    let now = app.plays[0].world.now.microseconds
-    #expect(now == 3_600_000_000 && app.plays[0].world.traceCount > 3 * ChartsPanel.mostEvents)
-    #expect(app.isWorking && end() < now, "the rest is read while nothing moves")
+    let now = try play().world.now.microseconds
+    #expect(try now == 3_600_000_000 && play().world.traceCount > 3 * ChartsPanel.mostEvents)
+    #expect(try app.isWorking && end() < now, "the rest is read while nothing moves")
     while app.isWorking { app.work() }
-    #expect(end() > now)
+    #expect(try end() > now)
     // An earlier moment is read anew.
     _ = app.update(.character("g"))
     while app.isWorking { app.work() }
-    #expect(app.plays[0].world.now == .zero && app.plays[0][ChartsPanel.self].series.buckets.count <= 1)
+    #expect(try play().world.now == .zero && play()[ChartsPanel.self].series.buckets.count <= 1)
   }
 
   @Test func `Enter goes on in the lesson until a time is chosen`() throws {

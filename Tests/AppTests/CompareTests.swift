@@ -115,9 +115,9 @@ import Testing
 
   @Test func `the setting reaches the theme of every pane`() throws {
     var settings = Settings()
-    #expect(Theme().liked(settings).motion == .smooth)
+    #expect(Theme().applying(settings).motion == .smooth)
     settings.apply(.motion(false))
-    #expect(Theme().liked(settings).motion == .stepped)
+    #expect(Theme().applying(settings).motion == .stepped)
   }
 
   /// `message.progress` is how far it has come; only Motion may draw by it.

@@ -18,7 +18,7 @@ import Testing
     let home = AppFlowTests.Home()
     var app = home.app()
     var random = Splitmix(seed)
-    app.see(size)
+    app.resize(to: size)
     try app.open(system: "heartbeat-failover", seed: seed)
     for key in AppFlowTests.keys(300, &random) {
       _ = app.update(key)
@@ -37,7 +37,7 @@ import Testing
   @Test func `what moves is drawn in every frame, the cluster and what is read less often`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()
-    app.see(Self.size)
+    app.resize(to: Self.size)
     try app.open(system: "heartbeat-failover")
     _ = app.update(.character(" "))
     var titles: Set<String> = []
@@ -57,7 +57,7 @@ import Testing
     var app = home.app()
     try app.open(system: "heartbeat-failover")
     var terminal = MemoryTerminal(Self.size, input: [.character("c")])
-    _ = app.run(on: &terminal, longestWait: .seconds(600))
+    _ = EventLoop.run(&app, on: &terminal, longestWait: .seconds(600))
     #expect(terminal.frames.count == 2, "at the start, and after the key")
     // It waits for a key and for nothing else, and looks once whether there are more.
     #expect(terminal.limits.allSatisfy { $0 == nil || $0 == .zero })

@@ -15,7 +15,7 @@ import Testing
     _ = home.files.prepare()
     _ = home.files.progressFile.apply([.merge(progress)], known: Progress())
     var app = home.app()
-    app.see(Size(80, 24))
+    app.resize(to: Size(80, 24))
     return app
   }
   private static func press(_ keys: [Key], _ app: inout App) { for key in keys { _ = app.update(key) } }
@@ -38,7 +38,7 @@ import Testing
     #expect(screen.contains(String(last.prefix(40))) && screen.contains("▲ end"), "\(screen)")
     Self.press([.home], &app)
     #expect(app.menu.card?.offset == 0)
-    app.see(Size(300, 100))
+    app.resize(to: Size(300, 100))
     Self.press([.end], &app)
     #expect(app.menu.card?.offset == 0, "all of it is seen")
     Self.press([.escape], &app)
@@ -70,7 +70,7 @@ import Testing
     #expect(app.menu.card?.id == "split-brain")
     for width in stride(from: 0, through: 120, by: 7) {
       for height in stride(from: 0, through: 40, by: 3) {
-        app.see(Size(width, height))
+        app.resize(to: Size(width, height))
         #expect(app.frame(Size(width, height)).size == Size(width, height))
       }
     }

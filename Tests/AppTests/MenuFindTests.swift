@@ -43,7 +43,7 @@ import Testing
     var menu = Self.menu(finding: "TrueTime")
     let found = menu.rows[menu.selected].item
     _ = menu.update(.escape)
-    #expect(menu.needle == nil && menu.rows.count > 20 && menu.rows[menu.selected].item == found)
+    #expect(menu.query == nil && menu.rows.count > 20 && menu.rows[menu.selected].item == found)
     menu = Self.menu(finding: "zebra")
     #expect(menu.rows.isEmpty && menu.status.contains("Nothing matches"))
   }

@@ -15,9 +15,9 @@ import Wording
 
   private func app() throws -> App {
     var app = home.app()
-    app.see(Self.size)
+    app.resize(to: Self.size)
     try app.open(system: "heartbeat-failover")
-    app.see(Self.size)
+    app.resize(to: Self.size)
     _ = app.frame(Self.size)
     return app
   }
@@ -103,7 +103,7 @@ import Wording
 
   @Test func `pressing and dragging on the tape moves the playhead, and never past the live edge`() throws {
     var app = try app()
-    _ = app.change { $0.run(line: "seek 4s") }
+    _ = app.updatePlay { $0.run(line: "seek 4s") }
     _ = app.frame(Self.size)
     let tape = try #require(try play(app).layout[.timeline])
     press(&app, .press, Point(tape.x + tape.width / 2, tape.y + 1))
@@ -140,8 +140,8 @@ import Wording
 
   @Test func `a click picks an event in the list and in space-time, and a line of the inspector`() throws {
     var app = try app()
-    _ = app.change { $0.run(line: "seek 3s") }
-    _ = app.change { $0.run(line: "view space-time") }
+    _ = app.updatePlay { $0.run(line: "seek 3s") }
+    _ = app.updatePlay { $0.run(line: "view space-time") }
     for _ in 0..<3 { _ = app.update(.left) }
     press(&app, .press, try place(of: "■", in: &app))
     let first = try #require(try play(app)[SpaceTimePanel.self].selected)
@@ -164,7 +164,7 @@ import Wording
     #expect(!app.settings.mouse)
     press(&app, .press, try place(of: "c crash", in: &app))
     #expect(try play(app).world.node(NodeID(0)).condition == .up, "a click means nothing now")
-    _ = app.change { $0.run(line: "set mouse on") }
+    _ = app.updatePlay { $0.run(line: "set mouse on") }
     #expect(app.settings.mouse)
   }
 

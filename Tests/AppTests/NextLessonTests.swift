@@ -15,7 +15,7 @@ import Testing
     var app = home.app()
     try app.open(lesson: "what-is-a-distributed-system")
     for _ in 0..<60 where app.play?.lesson?.isFinished == false {
-      _ = app.change { play in
+      _ = app.updatePlay { play in
         play.run(line: play.lesson?.isQuestionOpen == true ? "answer 1 sure 1" : "next")
       }
     }
@@ -30,9 +30,9 @@ import Testing
   @Test func `when all later lessons are done Enter opens the first that is still open`() throws {
     var app = AppFlowTests.Home().app()
     // The lessons of new systems stand behind the one that ends the course.
-    let ids = app.course.map(\.id)
+    let ids = app.shelf.course.map(\.id)
     let end = try #require(ids.firstIndex(of: FinalReview.lastLesson))
-    for id in ids[end...] { app.keep([.finish(id)]) }
+    for id in ids[end...] { _ = app.tracker.apply([.finish(id)]) }
     try app.open(lesson: ids[end - 1])
     #expect(app.play?.following?.request == .openLesson("what-is-a-distributed-system", step: nil))
   }

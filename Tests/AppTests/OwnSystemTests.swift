@@ -15,7 +15,7 @@ import Testing
     for key in keys.split(separator: " ").compactMap({ Key(String($0)) }) { _ = app.update(key) }
   }
   private func run(_ line: String, _ app: inout App) {
-    _ = app.change { $0.run(line: line) }
+    _ = app.updatePlay { $0.run(line: line) }
     while app.isWorking { app.work() }
   }
   private func screen(_ app: inout App) -> String { app.frame(Size(80, 24)).rows.joined(separator: "\n") }

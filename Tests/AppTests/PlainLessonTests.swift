@@ -15,7 +15,7 @@ import Testing
   typealias Home = AppFlowTests.Home
 
   /// The ids of all lessons of the course.
-  static let ids: [String] = Home().app().course.map(\.id)
+  static let ids: [String] = Home().app().shelf.course.map(\.id)
 
   static func learner(_ home: Home, _ id: String, step: String? = nil, width: Int = 72) throws -> PlainLearner
   {
@@ -34,7 +34,7 @@ import Testing
   ) throws {
     let home = Home()
     var app = home.app()
-    app.use(Theme(.mono, glyphs: .ascii))
+    app.setTerminalTheme(Theme(.mono, glyphs: .ascii))
     try app.open(lesson: id)
     let learner = PlainLearner(app, width: width)
     #expect(learner.takeLesson(), "\(learner.transcript.joined(separator: "\n"))")

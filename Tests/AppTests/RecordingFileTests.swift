@@ -62,15 +62,15 @@ import Testing
     let watch = Watch()
     let system = try Catalog.netsplit.entry(named: "heartbeat-failover")
     var second = home.app(systems: Catalog([WatchedWorld.entry(system, watch)]))
-    second.longestWait = .zero
+    second.jobs.longestWait = .zero
     watch.shut()
     defer { watch.open() }
     try second.resume(path)
     Self.type("crash n3", &first)
     if hasLeft { first.close() }
     watch.open()
-    _ = second.settle(within: .seconds(600))
-    second.longestWait = nil
+    _ = second.finishJob(within: .seconds(600))
+    second.jobs.longestWait = nil
 
     Self.type("crash n2", &second)
     let commands = try home.files.entries().map { entry in

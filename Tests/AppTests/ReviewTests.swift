@@ -84,7 +84,7 @@ import Testing
     let home = try Self.home()
     var app = home.app()
     for size in [Size(40, 12), Size(40, 13), Size(60, 12)] {
-      app.see(size)
+      app.resize(to: size)
       try Self.press("v", &app)
       for key in ["1", "esc 2", "esc 3", "up", "up", "down", "down", "down"] {
         try Self.press(key, &app)
@@ -139,7 +139,7 @@ import Testing
       try Self.press("v", &opened)
       for size in ViewSweepTests.tiny + ViewSweepTests.edges {
         var app = opened
-        app.see(size)
+        app.resize(to: size)
         try Self.press(keys, &app)
         let canvas = app.frame(size)
         let review = Self.review(in: app)
@@ -182,7 +182,7 @@ import Testing
         continue
       }
       if random.next(20) == 0 { size = Size(random.next(120), random.next(40)) }
-      app.see(size)
+      app.resize(to: size)
       let wasScored = Self.review(in: app)?.isScored == true
       _ = app.update(keys[random.next(keys.count)])
       #expect(app.frame(size).size == size)
@@ -195,7 +195,7 @@ import Testing
   @Test(arguments: [Size(80, 24), Size(40, 12)]) func aReviewLooksAsReviewed(_ size: Size) throws {
     let home = try Self.home()
     var app = home.app()
-    app.see(size)
+    app.resize(to: size)
     var text = ""
     for keys in ["v", "3", "right", "enter", "pgdn", "pgdn", "enter"] {
       try Self.press(keys, &app)

@@ -13,7 +13,7 @@ import Testing
   /// The program with the first lesson selected, and then `o`.
   private static func opened(_ home: Home) throws -> App {
     var app = home.app()
-    app.see(Size(100, 30))
+    app.resize(to: Size(100, 30))
     for key in [Key.home, .character("o")] { _ = app.update(key) }
     let play = try #require(run(app), "\(app.menu.status)")
     #expect(play.lesson?.isTestOut == true)

@@ -123,8 +123,8 @@ import Testing
     var settings = Settings()
     for (name, column) in [(Palette.Name.light, Palette.Column.eightLight), (.dark, .eight), (.mono, .mono)] {
       settings.theme = name
-      #expect(Theme(eight, isLight: false).liked(settings).palette.column == column)
+      #expect(Theme(eight, isLight: false).applying(settings).palette.column == column)
     }
-    #expect(Theme(.mono).liked(settings).palette.column == .mono)
+    #expect(Theme(.mono).applying(settings).palette.column == .mono)
   }
 }

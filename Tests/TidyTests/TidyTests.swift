@@ -173,6 +173,11 @@ import Testing
     }
   }
 
+  @Test func `App grows by adding collaborators, not extensions`() throws {
+    let files = try SourceTree.files(in: "Sources").filter { $0.lines.contains("extension App {") }
+    #expect(files.map(\.path) == [])
+  }
+
   @Test func nothingIsLeftUndone() throws {
     // Written in parts, so that this file does not find itself.
     let marks = ["TO" + "DO", "FIX" + "ME", "XX" + "X:", "HA" + "CK"]

@@ -17,7 +17,7 @@ package struct PlainLesson {
   /// - Parameter app: a program in which a lesson is open.
   package init(_ app: App, width: Int = PlainText.comfortableWidth) {
     self.app = app
-    transcript = Transcript(course: app.course)
+    transcript = Transcript(course: app.shelf.course)
     self.width = width
   }
 
@@ -49,7 +49,7 @@ package struct PlainLesson {
     var transcript = self.transcript
     var requests: [Request] = []
     var place: Place?
-    let outcome = app.change { play in
+    let outcome = app.updatePlay { play in
       requests = act(&transcript, &play)
       place = play.lesson.flatMap(Place.init)
       return requests
@@ -69,7 +69,7 @@ package struct PlainLesson {
 
   /// What is said to somebody who leaves before the end.
   package var farewell: [String] {
-    text.lines(of: place.map { [$0.sentence(isKept: app.isPlaceKept)] } ?? [])
+    text.lines(of: place.map { [$0.sentence(isKept: app.tracker.failure == nil)] } ?? [])
   }
 }
 
@@ -91,12 +91,5 @@ private struct Place {
     isKept
       ? "Progress saved. Run netsplit learn \(lesson) to resume at step \(number) of \(count)."
       : "Progress wasn't saved. Run netsplit learn \(lesson) --step \(step) to get back here."
-  }
-}
-
-extension App {
-  /// The lessons of the course in their order.
-  var course: [(id: String, title: String)] {
-    shelf.entries.compactMap { entry in entry.header.map { ($0.id, $0.title) } }
   }
 }

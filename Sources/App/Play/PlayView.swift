@@ -222,50 +222,6 @@ extension Layout {
   }
 }
 
-extension App {
-  /// Draws all of one frame.
-  package func draw(on canvas: inout Canvas) {
-    let rect = Rect(canvas.size)
-    if !plays.isEmpty {
-      plays[0].draw(on: &canvas, theme: theme, cache: cache)
-    } else if let review {
-      ReviewPane(review, theme: theme).draw(on: &canvas, in: rect)
-    } else if let card = menu.card {
-      CardPane(card.card, offset: card.offset, status: menu.status, theme: theme).draw(on: &canvas, in: rect)
-    } else {
-      MenuPane(menu.view, theme: theme).draw(on: &canvas, in: rect)
-    }
-    // A task with a pane of its own says itself how far it is.
-    if let pane = underWay?.pane(theme), plays.first?.isWorking != true { pane.draw(on: &canvas, in: rect) }
-  }
-
-  /// The next frame for a screen of that size.
-  ///
-  /// While a run plays, what moves is drawn each time, the cluster ten times a second, and what is read three
-  /// times: that is as much as anybody reads, and it keeps digits from flickering.
-  package mutating func frame(_ size: Size) -> Canvas {
-    shownFrame.dirtyRows = .none
-    if isMoving, sinceText < Self.readingTime, shownFrame.size == size, cache.hasGround, showsClusterOnly {
-      if sinceCluster < Self.clusterTime, cache.redraw(plays[0].world, on: &shownFrame) { return shownFrame }
-      sinceCluster = .zero
-      plays[0].drawCluster(on: &shownFrame, theme: theme, cache: cache)
-      return shownFrame
-    }
-    sinceText = .zero
-    sinceCluster = .zero
-    shownFrame = Canvas(size)
-    draw(on: &shownFrame)
-    return shownFrame
-  }
-  /// Whether no other picture moves.
-  private var showsClusterOnly: Bool {
-    plays[0].home == .diagram && plays[0].comparing == nil
-  }
-  // A little less than a whole number of frames.
-  private static var clusterTime: Duration { .milliseconds(95) }
-  private static var readingTime: Duration { .milliseconds(280) }
-}
-
 extension Canvas {
   /// Draws every occurrence of a text in reverse, upper and lower case alike.
   mutating func mark(_ needle: String, in rect: Rect) {

@@ -49,9 +49,9 @@ struct ScreenOptions: ParsableArguments {
     }
     // Options and configuration are in the settings already, and take precedence over this.
     let background = Background(answer: terminal.background, environment: environment)
-    app.use(Theme(terminal.capabilities, isLight: background == .light))
+    app.setTerminalTheme(Theme(terminal.capabilities, isLight: background == .light))
     let frame: Duration = environment["SSH_CONNECTION"] == nil ? .milliseconds(33) : .milliseconds(100)
-    let signal = app.run(on: &terminal, frame: frame)
+    let signal = EventLoop.run(&app, on: &terminal, frameInterval: frame)
     let notice = terminal.notice
     terminal.close()
     let failure = app.finish().map { ExitStatus.cannotOpen.error($0) }

@@ -2,9 +2,9 @@ import Drawing
 import Lessons
 import TUI
 
-/// The questions that are due, one after another: an option, how sure, why.
+/// The review screen. It asks questions one at a time, and explains each answer.
 package struct Review: Sendable {
-  /// A question and where it comes from.
+  /// A question, with the id and title of its lesson.
   package struct Asked: Equatable, Sendable {
     package var lesson: String
     package var title: String
@@ -17,13 +17,13 @@ package struct Review: Sendable {
   package private(set) var isScored = false
   private var rightCount = 0
   private var answerCount = 0
-  package var status = Review.opening
-  /// How many rows of the page are scrolled past.
+  package var status = Review.instructions
+  /// The number of rows scrolled past.
   package private(set) var offset = 0
   package var size = Size(80, 24)
 
-  private static let opening = "Press a number, then Enter."
-  /// Whether it ends the course.
+  private static let instructions = "Press a number, then Enter."
+  /// Whether this is the review that ends the course.
   private let isFinal: Bool
   static let finalTitle = "Final review"
   package init(_ asked: [Asked], isFinal: Bool = false) {
@@ -37,17 +37,15 @@ package struct Review: Sendable {
   // MARK: Keys
 
   package mutating func update(_ key: Key) -> [Request] {
+    if let request = Request(terminalKey: key) { return [request] }
     switch key {
-    case .control("c"): return [.quit]
-    case .control("l"): return [.repaint]
-    case .control("z"): return [.suspend]
     case .f(12): return [.toggleMouse]
     case .character("q"), .character("L"): return [.lessons]
     case .escape:
       guard picked != nil, !isScored else { return [.lessons] }
       picked = nil
       sure = nil
-      status = Review.opening
+      status = Review.instructions
     case .enter, .character(" "): return proceed()
     case .up, .character("k"): move(-1)
     case .down, .character("j"): move(1)
@@ -66,7 +64,7 @@ package struct Review: Sendable {
     return []
   }
 
-  /// The wheel turns pages that are too long.
+  /// The wheel scrolls a long page.
   mutating func update(_ mouse: Mouse) {
     switch mouse.what {
     case .wheelUp: scroll(by: -1)
@@ -119,7 +117,7 @@ package struct Review: Sendable {
       sure = nil
       isScored = false
       offset = 0
-      status = isOver ? "Press Enter to return to the course." : Review.opening
+      status = isOver ? "Press Enter to return to the course." : Review.instructions
       return []
     }
     guard let picked else {
@@ -132,23 +130,24 @@ package struct Review: Sendable {
     answerCount += 1
     if isRight { rightCount += 1 }
     status = "Press Enter to continue."
-    let now = asked[index]
+    let current = asked[index]
     return [
       .reviewed(
         Progress.Answer(
-          lesson: now.lesson, question: question.id, option: now.variant.original(of: picked), sure: sure,
+          lesson: current.lesson, question: question.id, option: current.variant.original(of: picked),
+          sure: sure,
           isRight: isRight))
     ]
   }
 
-  // MARK: What is seen
+  // MARK: Display
 
   private var lastOffset: Int {
     LessonPane(view, theme: Theme()).maxOffset(in: ReviewPane.page(in: size))
   }
 
   package var view: LessonView {
-    guard let question else { return end }
+    guard let question else { return summary }
     var view = LessonView(
       lesson: isFinal ? Self.finalTitle : "Review", title: "From the lesson: \(asked[index].title)",
       step: index + 1, of: asked.count)
@@ -163,16 +162,16 @@ package struct Review: Sendable {
     view.isDone = isScored
     return view
   }
-  private var end: LessonView {
+  private var summary: LessonView {
     var view = LessonView(lesson: "Review", title: "Review complete", step: asked.count, of: asked.count)
-    view.prose = ["\(rightCount) of \(answerCount) answers correct. \(Review.promise)"]
+    view.prose = ["\(rightCount) of \(answerCount) answers correct. \(Review.scheduleSummary)"]
     if isFinal {
       view.prose.append("This is the end of the course. `netsplit progress card` prints a summary.")
     }
     view.isDone = true
     return view
   }
-  static let promise =
+  static let scheduleSummary =
     "Questions you get right come back less often. Missed ones return tomorrow or after two lessons."
 
   package var keys: [String] {
@@ -181,7 +180,7 @@ package struct Review: Sendable {
     if picked == nil { return ["1-\(question.options.count) answer", "arrows choose", "q course"] }
     return ["Enter submit", "1-\(question.options.count) change answer", "q course"]
   }
-  /// The same in the words of the footer.
+  /// The keys as the footer lists them.
   var footer: [(key: String, label: String)] {
     guard let question, !isScored else { return [("Enter", "continue"), ("q", "course")] }
     if picked == nil { return [("1-\(question.options.count)", "answer"), ("q", "course")] }
@@ -191,48 +190,8 @@ package struct Review: Sendable {
 
 extension Review.Asked {
   init(_ question: Question, of lesson: Lesson, rung: Int) {
-    (self.lesson, title) = (lesson.header.id, lesson.header.title)
+    self.lesson = lesson.header.id
+    title = lesson.header.title
     variant = ReviewVariant(question, names: lesson.scenario.roster.names, lesson: self.lesson, rung: rung)
-  }
-}
-
-/// The whole screen of a review: a title, the question, a status line and the keys.
-package struct ReviewPane: Pane {
-  package var review: Review
-  package var theme: Theme
-  package init(_ review: Review, theme: Theme) {
-    self.review = review
-    self.theme = theme
-  }
-
-  /// Where the question is.
-  static func page(in size: Size) -> Rect { places(in: Rect(size)).page }
-
-  private static func places(in rect: Rect) -> (title: Rect, page: Rect, status: Rect, footer: Rect) {
-    let (title, below) = rect.split(top: 1)
-    let (upper, footer) = below.split(bottom: 1)
-    let (middle, status) = upper.split(bottom: upper.height > 4 ? 1 : 0)
-    // A box much larger than a question would be mostly empty.
-    let width = min(middle.width, 100)
-    let page = Rect(
-      x: middle.x + (middle.width - width) / 2, y: middle.y, width: width, height: min(middle.height, 30))
-    return (title, page, status, footer)
-  }
-
-  package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
-      canvas.fill(rect)
-      let places = Self.places(in: rect)
-      let name = [
-        Span("netsplit", theme.style(.accent).adding(.bold)), Span("   review", theme.style(.muted)),
-      ]
-      canvas.write(name, at: Point(rect.x + 1, rect.y), width: places.title.width - 2)
-      var pane = LessonPane(review.view, offset: review.offset, theme: theme, isFocused: true)
-      pane.keys = review.keys
-      pane.draw(on: &canvas, in: places.page)
-      StatusBar(text: review.status, theme: theme).draw(on: &canvas, in: places.status)
-      FooterBar(items: review.footer, pinned: 1, theme: theme).draw(on: &canvas, in: places.footer)
-      theme.settle(&canvas, in: rect)
-    }
   }
 }

@@ -1,7 +1,7 @@
 import Drawing
 import TUI
 
-/// The start of the program as plain words: sections of rows, one of them selected.
+/// What the menu shows: sections of rows, one of which is selected.
 package struct MenuView: Equatable, Sendable {
   package enum Mark: Hashable, Sendable { case none, open, begun, done, broken }
   package struct Row: Equatable, Sendable {
@@ -9,7 +9,7 @@ package struct MenuView: Equatable, Sendable {
     /// A few words at the right: `8 min`, `step 4 of 8`, a date.
     package var note: String
     package var mark: Mark
-    /// What it is about, in a few words behind the title where there is room.
+    /// A short description, shown after the title if there's room.
     package var about: String
     /// Paragraphs for the pane beside the list; `**strong**`, `` `code` ``, `- ` lists.
     package var details: [String]
@@ -36,11 +36,11 @@ package struct MenuView: Equatable, Sendable {
     }
   }
   package var sections: [Section]
-  /// Whether sections that have no room are a line each. The one with the selected row is always open.
+  /// Whether sections that don't fit collapse to one line. The one with the selected row never does.
   package var folds = false
   /// The index of the selected row among all rows.
   package var selected: Int
-  /// One sentence above the list, for somebody who is here for the first time.
+  /// A sentence above the list, for first-time users.
   package var welcome: String?
   /// What has been done so far: `2 of 44 lessons`.
   package var tally: String
@@ -75,7 +75,7 @@ package struct MenuView: Equatable, Sendable {
   var row: Row? { rows.indices.contains(selected) ? rows[selected] : nil }
 }
 
-/// The whole screen at the start: a title, the list, what the selected row is, a status line and the keys.
+/// Draws the menu screen: a title, the list, the selected row's details, a status line and the keys.
 package struct MenuPane: Pane {
   package var view: MenuView
   package var theme: Theme
@@ -99,7 +99,7 @@ package struct MenuPane: Pane {
     }
   }
 
-  /// The row of the list that is drawn at a place of a screen of that size; nil where none is.
+  /// Returns the index of the row at a point on the screen; nil if there's no row there.
   package func row(at point: Point, on size: Size) -> Int? {
     let inside = places(in: Rect(size)).list.inset(by: 1)
     let lines = lines(in: inside.height)
@@ -136,7 +136,7 @@ package struct MenuPane: Pane {
     return places
   }
 
-  // MARK: Above
+  // MARK: Header
 
   private func drawTitle(on canvas: inout Canvas, in rect: Rect) {
     let name = Span("netsplit", theme.style(.accent).adding(.bold))
@@ -153,7 +153,7 @@ package struct MenuPane: Pane {
     text.add(welcome)
     return text
   }
-  /// The room of the sentence of welcome, and what is left below it.
+  /// Splits off the area for the welcome sentence from the rest below it.
   private func split(_ rect: Rect) -> (Rect, Rect) {
     guard let text = welcome(width: rect.width), rect.height >= 9 else {
       return (Rect(x: rect.x, y: rect.y, width: 0, height: 0), rect)
@@ -169,7 +169,7 @@ package struct MenuPane: Pane {
 
   private enum Line {
     case blank, heading(String), row(Int, MenuView.Row, isOffer: Bool)
-    /// A section of which only the title is seen, and its first row.
+    /// A collapsed section, with the index of its first row.
     case folded(Int, MenuView.Section)
   }
   private func lines(in height: Int) -> [Line] {
@@ -191,7 +191,7 @@ package struct MenuPane: Pane {
     }
     return lines
   }
-  /// The section with the selected row, then from the top those that have room.
+  /// The expanded sections: the one with the selected row, and then as many as fit, from the top.
   private func openSections(in height: Int) -> Set<Int> {
     var open: Set<Int> = []
     var start = 0
@@ -247,7 +247,7 @@ package struct MenuPane: Pane {
     }
   }
 
-  /// The first line that is seen.
+  /// The index of the first visible line.
   private func top(_ lines: [Line], _ inside: Rect) -> Int {
     let place = lines.firstIndex { if case .row(view.selected, _, _) = $0 { true } else { false } } ?? 0
     return max(0, min(place - inside.height / 2, lines.count - inside.height))

@@ -2,10 +2,10 @@ import Drawing
 import Lessons
 import TUI
 
-/// A reference card over the whole screen: what a lesson was about, to look up.
+/// Draws a lesson's reference card over the whole screen.
 package struct CardPane: Pane {
   package var card: ReferenceCard
-  /// How many rows are scrolled away.
+  /// The number of rows scrolled past.
   package var offset: Int
   package var status: String
   package var theme: Theme
@@ -21,7 +21,7 @@ package struct CardPane: Pane {
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
       canvas.fill(rect)
-      let (box, status, footer) = places(in: rect)
+      let (box, status, footer) = regions(in: rect)
       let rows = rows(width: box.width - 4)
       let height = max(0, box.height - 2)
       let first = min(max(0, offset), max(0, rows.rows.count - height))
@@ -37,13 +37,13 @@ package struct CardPane: Pane {
     }
   }
 
-  /// How far it can be scrolled on a screen of that size.
+  /// Returns the largest offset for a screen size.
   package func lastOffset(on size: Size) -> Int {
-    let box = places(in: Rect(size)).box
+    let box = regions(in: Rect(size)).box
     return max(0, rows(width: box.width - 4).rows.count - max(0, box.height - 2))
   }
 
-  private func places(in rect: Rect) -> (box: Rect, status: Rect, footer: Rect) {
+  private func regions(in rect: Rect) -> (box: Rect, status: Rect, footer: Rect) {
     let (upper, footer) = rect.split(bottom: 1)
     let (box, status) = upper.split(bottom: upper.height > 4 ? 1 : 0)
     return (box, status, footer)

@@ -1,36 +1,6 @@
 import Engine
 import TUI
 
-/// Keys of other keyboards, and pasted text.
-extension App {
-  /// Whether letters are text now, and no keys.
-  private var takesText: Bool {
-    guard !plays.isEmpty, case .prompt = plays[0].overlay else { return false }
-    return true
-  }
-
-  /// The key as the rest of the program knows it. Returns nil when that is no key here: the status line says
-  /// why.
-  mutating func meant(by key: Key) -> Key? {
-    if takesText { return key }
-    let meant = keyboard.latin(key)
-    if meant == nil { say("\(key) isn't a shortcut. Switch the keyboard to Latin letters (English).") }
-    return meant
-  }
-
-  /// Takes pasted text. Only a run has a use for it.
-  mutating func paste(_ text: String) -> Outcome {
-    guard !plays.isEmpty else {
-      say("You can't paste here.")
-      return .proceed
-    }
-    return change {
-      $0.paste(text)
-      return []
-    }
-  }
-}
-
 extension Play {
   /// The most lines that are taken at once. Nobody looks at more of them one by one.
   private static let mostPasted = 200

@@ -3,8 +3,7 @@ import Engine
 import Lessons
 import TUI
 
-/// One thing about the program that is a matter of taste: `:set theme light`, or `theme light` as a line of
-/// the configuration.
+/// A preference, from a command such as `:set theme light` or a line of the configuration file.
 package enum Setting: Hashable, Sendable {
   case speed(Speed)
   case glyphs(GlyphLevel)
@@ -16,7 +15,7 @@ package enum Setting: Hashable, Sendable {
   /// The logical clock beside events in space-time.
   case stamps(Stamps)
 
-  /// What can be set; no system has a parameter with one of these names.
+  /// The names of all settings. No system may use one of them for a parameter.
   package static let names = ["speed", "glyphs", "theme", "motion", "mouse", "lang", "stamps"]
 
   package var name: String {
@@ -30,7 +29,7 @@ package enum Setting: Hashable, Sendable {
     case .stamps: "stamps"
     }
   }
-  /// `theme light`, which `init(_:)` reads.
+  /// The setting as a line of the configuration file, such as `theme light`.
   package var text: String {
     switch self {
     case .speed(let speed): "speed \(speed.text)"
@@ -83,7 +82,7 @@ package enum Setting: Hashable, Sendable {
     }
   }
 
-  /// What became of it, in a sentence.
+  /// The confirmation for the status line.
   var sentence: String {
     switch self {
     case .speed(let speed): "Speed x\(speed.text)."
@@ -101,7 +100,7 @@ package enum Setting: Hashable, Sendable {
   }
 }
 
-/// What a person likes: the lines of the configuration file, and what flags and `:set` say on top of it.
+/// The user's preferences: the configuration file, overridden by flags and `:set`.
 ///
 /// `$XDG_CONFIG_HOME/netsplit/config`, lines of `name value`; `#` begins a comment.
 package struct Settings: Equatable, Sendable {
@@ -110,7 +109,7 @@ package struct Settings: Equatable, Sendable {
   package var theme: Palette.Name?
   package var motion = true
   package var mouse = true
-  /// nil: what the environment says.
+  /// Nil uses the languages of the environment.
   package var languages: Languages?
   package var stamps: Stamps?
   package init() {}
@@ -127,7 +126,7 @@ package struct Settings: Equatable, Sendable {
     }
   }
 
-  /// Reads a configuration; lines that are wrong are left out and said, each with its place.
+  /// Parses a configuration file. Invalid lines are skipped, and reported with their location.
   package static func parse(_ text: String) -> (settings: Settings, problems: [Diagnostic]) {
     var settings = Settings()
     var problems: [Diagnostic] = []
@@ -151,13 +150,13 @@ package struct Settings: Equatable, Sendable {
 }
 
 extension Palette {
-  /// What a person calls it; a terminal without all colours keeps those that it has.
+  /// The name that selects a palette. It never adds colors that the terminal doesn't have.
   package enum Name: String, CaseIterable, Sendable { case dark, light, mono }
 }
 
 extension Theme {
-  /// The same as a person likes it, on a terminal that shows it as `self` by itself.
-  package func liked(_ settings: Settings) -> Theme {
+  /// Returns the terminal's theme with the user's preferences applied.
+  package func applying(_ settings: Settings) -> Theme {
     let hasEight = palette.column == .eight || palette.column == .eightLight
     let column: Palette.Column =
       switch settings.theme {

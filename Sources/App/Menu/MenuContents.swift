@@ -3,8 +3,15 @@ import Lessons
 import Sessions
 import Wording
 
+/// Builds the menu's rows.
 extension Menu {
-  /// The course as it stands: chapters with their lessons, the systems, the recordings.
+  /// Lists the course and the learner's recordings, below an offer to review any questions that are due.
+  init(shelf: LessonShelf, progress: Progress, files: PersonalFiles) {
+    self.init(shelf: shelf, progress: progress, entries: files.entries())
+    offerReview(due: ReviewSchedule(progress: progress, shelf: shelf, today: files.today).dueCards.count)
+  }
+
+  /// Lists the chapters with their lessons, then the systems, then the recordings in `entries`.
   package init(shelf: LessonShelf, progress: Progress, entries: [PersonalFiles.Entry]) {
     var sections: [Section] = []
     let track = shelf.fastTrack
@@ -80,7 +87,7 @@ extension Menu {
       view: MenuView.Row(
         header.title, note: "\(header.minutes) min", mark: mark,
         about: header.subtitle, details: details),
-      names: header.concepts + [header.id, header.subtitle],
+      keywords: header.concepts + [header.id, header.subtitle],
       isOnTrack: place != nil)
   }
 
@@ -92,7 +99,7 @@ extension Menu {
         description.name,
         details: ["\(description.title). \(description.summary)", "Left out: \(description.leftOut)."]
           + description.sources.map { "Source: \($0)." }),
-      names: [description.title, description.summary])
+      keywords: [description.title, description.summary])
   }
 
   private static func row(of entry: PersonalFiles.Entry) -> Row {
@@ -106,9 +113,38 @@ extension Menu {
         ]))
   }
 
-  /// Offers the newest recording of a lesson that was not finished, as the first row.
-  mutating func offerResume(_ newest: PersonalFiles.Entry, _ summary: RecordingSummary, _ shelf: LessonShelf)
-  {
+  /// Lists the lessons to take before this one. That's only advice: no lesson is ever locked.
+  private static func advice(for header: Header, _ progress: Progress, _ shelf: LessonShelf) -> String? {
+    let needs = header.needs.compactMap { id in
+      shelf.title(of: id).map { (title: $0, isDone: progress.state(of: id) == .done) }
+    }
+    guard !needs.isEmpty else { return nil }
+    let open = needs.filter { !$0.isDone }.map(\.title)
+    let done = needs.filter(\.isDone).map(\.title)
+    guard !open.isEmpty else { return "Builds on: \(done.joined(separator: ", ")) (done)." }
+    let rest = done.isEmpty ? "" : " Already done: \(done.joined(separator: ", "))."
+    return "Recommended first: \(open.joined(separator: ", ")).\(rest)"
+  }
+
+  private mutating func offerReview(due: Int) {
+    dueCount = due
+    guard due > 0 else { return }
+    let count = due == 1 ? "1 question that you answered is" : "\(due) questions that you answered are"
+    let details = [
+      "\(count) due for review, with new names and shuffled options. Confident mistakes come first.",
+      Review.scheduleSummary,
+    ]
+    let view = MenuView.Row("Review (\(due) due)", note: "v", mark: .begun, details: details)
+    sections.insert(Section(title: "", rows: [Row(item: .review, view: view)]), at: 0)
+    let previousStatus = status
+    select(selected + 1)
+    status = previousStatus
+  }
+
+  /// Offers to resume a recording in the first row, unless it's unreadable or its lesson is done.
+  mutating func offerResume(_ newest: PersonalFiles.Entry, shelf: LessonShelf, progress: Progress) {
+    guard let summary = RecordingSummary(reading: newest.path) else { return }
+    if let id = summary.lesson, progress.state(of: shelf.renamedIDs[id] ?? id) == .done { return }
     let subject = summary.lesson.map { shelf.title(of: $0) ?? $0 } ?? summary.system
     let row = Row(
       item: .resume(path: newest.path),
@@ -120,12 +156,5 @@ extension Menu {
     sections.insert(Section(title: "", rows: [row]), at: 0)
     select(0)
     status = "Resume \(subject)? Press Enter to resume, or n to dismiss."
-  }
-}
-
-extension LessonShelf {
-  /// The title of a lesson of the shelf; nil where it has none of that id.
-  func title(of id: String) -> String? {
-    entries.compactMap(\.header).first { $0.id == id || $0.formerID == id }?.title
   }
 }

@@ -8,7 +8,7 @@ import Testing
 @testable import App
 
 /// No key keeps the screen waiting, whatever it begins.
-@Suite(.timeLimit(.minutes(5))) struct UndertakingTests {
+@Suite(.timeLimit(.minutes(5))) struct BackgroundJobTests {
   /// A terminal that lets time go on in a watched run once all of its keys were taken.
   private struct PatientTerminal: Terminal {
     var terminal: MemoryTerminal
@@ -51,13 +51,13 @@ import Testing
     defer { watch.open() }
     var terminal = MemoryTerminal(
       Size(80, 24), input: [Key(key), nil, .character("2"), nil, .escape, nil, .character("?")])
-    _ = app.run(on: &terminal, longestWait: .zero)
+    _ = EventLoop.run(&app, on: &terminal, longestWait: .zero)
     #expect(app.play?.world.digest == before)
     guard case .help? = app.play?.overlay else {
       Issue.record("the key after Esc does nothing: \(app.play?.status ?? "")")
       return
     }
-    #expect(app.keptKeys.isEmpty)
+    #expect(app.jobs.queuedKeys.isEmpty)
   }
 
   @Test func `a signal and Ctrl-C end the program while a key is worked on`() throws {
@@ -65,7 +65,7 @@ import Testing
       var app = try app()
       watch.shut()
       var terminal = MemoryTerminal(Size(80, 24), input: [.character("."), nil, key])
-      #expect(app.run(on: &terminal, longestWait: .zero) == signal)
+      #expect(EventLoop.run(&app, on: &terminal, longestWait: .zero) == signal)
       watch.open()
     }
   }
@@ -78,7 +78,7 @@ import Testing
     watch.shut()
     var terminal = PatientTerminal(
       terminal: MemoryTerminal(Size(80, 24), input: keys), watch: watch, keysLeft: keys.count + 2)
-    _ = app.run(on: &terminal, longestWait: .zero)
+    _ = EventLoop.run(&app, on: &terminal, longestWait: .zero)
     #expect(app.play?.world.digest == wanted.play?.world.digest)
     #expect(app.play?.status == wanted.play?.status)
   }
@@ -90,23 +90,23 @@ import Testing
     }
     #expect(app.isWorking)
     _ = app.update(.character("c"))
-    #expect(app.keptKeys == [.character("c")] && app.takeKeptKey() == nil)
+    #expect(app.jobs.queuedKeys == [.character("c")] && app.dequeueKey() == nil)
     while app.isWorking { app.work() }
-    #expect(app.takeKeptKey() == .character("c"))
+    #expect(app.dequeueKey() == .character("c"))
   }
 
   /// What is read of the run for one frame of each panel.
   private func reads(after time: Instant) throws -> [String: Int] {
     var app = try app()
-    _ = app.change { play in
+    _ = app.updatePlay { play in
       play.session.advance(by: time - play.session.now)
       play.followPanels()
       return []
     }
     var reads: [String: Int] = [:]
     for panel in PanelID.allCases where !PanelID.bars.contains(panel) {
-      _ = app.change { $0.run(line: "view \(panel.rawValue)") }
-      _ = app.change { $0.run(line: "focus \(panel.rawValue)") }
+      _ = app.updatePlay { $0.run(line: "view \(panel.rawValue)") }
+      _ = app.updatePlay { $0.run(line: "focus \(panel.rawValue)") }
       while app.isWorking { app.work() }
       let before = watch.reads
       _ = app.frame(Size(120, 36))

@@ -1,0 +1,67 @@
+import Drawing
+import TUI
+import Wording
+
+/// Runs one slow job at a time in the background, so that no key press freezes the screen.
+struct JobRunner {
+  /// Applies a job's result on the event loop's thread.
+  typealias Completion = (inout App) -> App.Outcome
+
+  private struct Job {
+    let progress: TaskProgress
+    /// Waits at most this long for the result, and returns nil if it isn't ready.
+    let poll: (Duration) -> Completion?
+    var elapsed = Duration.zero
+  }
+
+  /// Quicker jobs show no progress, since it would only flicker.
+  private static let progressDelay = Duration.milliseconds(200)
+  private static let progressInterval = Duration.milliseconds(100)
+
+  /// How long the screen waits for a job before carrying on without it; nil if there's no event loop.
+  var longestWait: Duration?
+  /// The keys that were pressed while the program was busy, oldest first.
+  var queuedKeys: [Key] = []
+  private var job: Job?
+
+  var isRunning: Bool { job != nil }
+
+  mutating func start<Product: Sendable>(
+    _ work: @escaping @Sendable (TaskProgress) -> Product,
+    then completion: @escaping (inout App, Product) -> App.Outcome
+  ) {
+    let task = BackgroundTask(work)
+    job = Job(progress: task.progress) { timeout in
+      guard let product = task.take(within: timeout) else { return nil }
+      return { app in completion(&app, product) }
+    }
+  }
+
+  /// Ends the job if it finishes within `timeout`, and returns its completion. Otherwise it returns nil.
+  mutating func takeCompletion(within timeout: Duration) -> Completion? {
+    guard let completion = job?.poll(timeout) else { return nil }
+    job = nil
+    return completion
+  }
+
+  /// Asks the job to stop, and discards its result.
+  mutating func cancel() {
+    job?.progress.abandon()
+    job = nil
+  }
+
+  /// Adds real time to the job's clock. Returns whether its progress should be redrawn.
+  mutating func addElapsed(_ time: Duration) -> Bool {
+    guard let before = job?.elapsed else { return false }
+    job?.elapsed += time
+    return Int((before + time) / Self.progressInterval) > Int(before / Self.progressInterval)
+  }
+
+  /// Returns the job's progress bar; nil if there's no job, or it has only just started.
+  func progressPane(theme: Theme) -> LongTaskPane? {
+    guard let job, job.elapsed >= Self.progressDelay else { return nil }
+    let (title, share) = job.progress.shown
+    return LongTaskPane(
+      title, share: share, detail: "\(seconds(job.elapsed)) so far. Please wait.", theme: theme)
+  }
+}

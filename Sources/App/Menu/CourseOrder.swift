@@ -1,0 +1,25 @@
+import Lessons
+
+/// The order and titles of the course's lessons.
+extension LessonShelf {
+  /// The lessons that loaded, in order.
+  var course: [(id: String, title: String)] {
+    entries.compactMap { entry in entry.header.map { ($0.id, $0.title) } }
+  }
+
+  /// Returns the title of the lesson with a current or former id; nil if there's no such lesson.
+  func title(of id: String) -> String? {
+    entries.compactMap(\.header).first { $0.id == id || $0.formerID == id }?.title
+  }
+
+  /// Returns what to offer after a lesson: the next unfinished one, wrapping around to the start.
+  func sequel(of id: String, progress: Progress, onFastTrack: Bool) -> (request: Request, title: String)? {
+    if id == FinalReview.lastLesson { return (.finalReview, Review.finalTitle) }
+    let headers = (onFastTrack ? fastTrack : entries).compactMap(\.header)
+    let start = headers.firstIndex { $0.id == id }.map { $0 + 1 } ?? 0
+    let next = (headers[start...] + headers[..<start]).first {
+      $0.id != id && progress.state(of: $0.id) != .done
+    }
+    return next.map { (.openLesson($0.id, step: nil), $0.title) }
+  }
+}

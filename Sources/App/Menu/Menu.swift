@@ -1,0 +1,305 @@
+import Drawing
+import Lessons
+import TUI
+
+/// The start screen: chapters with their lessons, systems for free play, and recordings.
+package struct Menu: Sendable {
+  package enum Item: Equatable, Sendable {
+    case resume(path: String)
+    case review, finalReview
+    case lesson(id: String)
+    /// A glossary term, and the lesson that teaches it.
+    case word(String, lesson: String)
+    /// A lesson that failed to load, and why.
+    case broken(String)
+    case system(String)
+    case recording(path: String)
+  }
+  package struct Row: Equatable, Sendable {
+    package var item: Item
+    package var view: MenuView.Row
+    /// What a search matches besides the title.
+    var keywords: [String] = []
+    var isOnTrack = false
+  }
+  package struct Section: Equatable, Sendable {
+    package var title: String
+    package var rows: [Row]
+    /// What a folded chapter is about.
+    package var topics = ""
+  }
+
+  package internal(set) var sections: [Section]
+  /// The index of the selected row among all rows.
+  package private(set) var selected = 0
+  package var status: String
+  /// Whether only the lessons of the fast track are listed.
+  package private(set) var isTrackOnly = false
+  /// The search text; nil unless the learner is searching.
+  package private(set) var query: String?
+  /// The reference card that covers the list.
+  private(set) var card: OpenCard?
+  /// A sentence above the list, for first-time users.
+  package internal(set) var welcome: String?
+  /// The learner's overall progress, such as `2 of 44 lessons done`.
+  package internal(set) var tally = ""
+  /// The number of questions that are due for review.
+  var dueCount = 0
+
+  package init(sections: [Section], status: String) {
+    self.sections = sections
+    self.status = status
+  }
+
+  /// The sections that are listed now: the search results, the fast track, or everything.
+  private var shown: [Section] {
+    if let query, !query.isEmpty { return MenuSearch(query: query).results(in: sections) }
+    guard isTrackOnly else { return sections }
+    return sections.compactMap { section in
+      let rows = section.title.isEmpty ? section.rows : section.rows.filter(\.isOnTrack)
+      return rows.isEmpty ? nil : Section(title: section.title, rows: rows)
+    }
+  }
+  package var rows: [Row] { shown.flatMap(\.rows) }
+  var selectedItem: Item? { rows[ifPresent: selected]?.item }
+  package var view: MenuView {
+    let sections = shown.map { MenuView.Section($0.title, $0.rows.map(\.view), topics: $0.topics) }
+    var view = MenuView(
+      sections, selected: selected, welcome: welcome, tally: tally, status: status, keys: keys)
+    view.folds = !isTrackOnly && query == nil
+    return view
+  }
+  private var keys: [MenuView.Key] {
+    if query != nil { return [MenuView.Key("Enter", "open"), MenuView.Key("Esc", "show everything")] }
+    return [MenuView.Key("↑↓", "choose"), MenuView.Key("Enter", "open"), MenuView.Key("Tab", "chapter")]
+      + [MenuView.Key("/", "search")] + (dueCount > 0 ? [MenuView.Key("v", "review")] : [])
+      + [
+        MenuView.Key("f", "interview prep"), MenuView.Key("r", "card"), MenuView.Key("o", "test out"),
+        MenuView.Key("q", "quit"),
+      ]
+  }
+
+  /// The menu's keys, for `netsplit help keys`.
+  package static let keyTable: [(keys: String, sentence: String)] = [
+    ("up down", "choose a lesson, a system or a recording"),
+    ("tab", "go to the next chapter"),
+    ("/", "search lessons, systems and terms: linearizable, Lamport clock, quorum"),
+    ("enter", "open the selection"),
+    ("f", "show only the \(FastTrack.ids.count) lessons that prepare you for a system design interview"),
+    ("r", "show the reference card for a finished lesson"),
+    (
+      "o",
+      "test out of a chapter by solving its last lesson's stretch goal without a hint"
+    ),
+    ("v", "review the questions that are due"),
+    ("n", "don't resume the last run (it stays under Recordings)"),
+    ("q", "quit"),
+  ]
+
+  package mutating func select(_ index: Int) {
+    selected = index.clamped(toLast: rows.count - 1)
+    guard let item = selectedItem else { return }
+    status =
+      switch item {
+      case .resume: "Press Enter to pick up where you left off, or n to dismiss."
+      case .review: "Press Enter to review the questions that are due."
+      case .finalReview: "Press Enter for twelve questions from across the course."
+      case .lesson: "Press Enter to open the lesson."
+      case .word: "Press Enter to open the lesson that teaches this term."
+      case .system: "Press Enter to open this system in free play."
+      case .recording: "Press Enter to continue from the end of this recording."
+      case .broken(let problem): problem
+      }
+  }
+
+  package mutating func update(_ key: Key) -> [Request] {
+    if let request = Request(terminalKey: key) { return [request] }
+    if card != nil { return updateCard(key) }
+    if query != nil { return updateSearch(key) }
+    switch key {
+    case .up, .character("k"): select(selected - 1)
+    case .down, .character("j"): select(selected + 1)
+    case .pageUp: select(selected - 8)
+    case .pageDown: select(selected + 8)
+    case .home, .character("g"): select(0)
+    case .end, .character("G"): select(rows.count - 1)
+    case .tab: select(firstRow(ofSectionAfter: selected))
+    case .enter, .right, .character("l"), .character(" "): return open()
+    case .character("n"):
+      if case .resume = rows.first?.item {
+        sections.removeFirst()
+        select(selected - 1)
+        status = "Dismissed. You can still find that run under Recordings."
+      }
+    case .character("/"): search(for: "")
+    case .character("f"): showTrack(!isTrackOnly)
+    case .character("r"): return requestCard()
+    case .character("o"): return requestTestOut()
+    case .character("v"): return [.review]
+    case .character("q"): return [.quit]
+    case .f(12): return [.toggleMouse]
+    case .escape: status = "Press q to quit."
+    default: status = "Use the arrow keys to choose, Enter to open, and q to quit."
+    }
+    return []
+  }
+
+  /// A click selects a row, a second click opens it, and the wheel moves the selection.
+  mutating func update(_ mouse: Mouse, on size: Size, theme: Theme) -> [Request] {
+    if card != nil {
+      return mouse.what == .wheelUp ? updateCard(.up) : mouse.what == .wheelDown ? updateCard(.down) : []
+    }
+    switch mouse.what {
+    case .wheelUp: select(selected - 1)
+    case .wheelDown: select(selected + 1)
+    case .press:
+      guard let row = MenuPane(view, theme: theme).row(at: mouse.point, on: size) else { return [] }
+      if row == selected { return open() }
+      select(row)
+    case .drag, .release: break
+    }
+    return []
+  }
+
+  private func firstRow(ofSectionAfter index: Int) -> Int {
+    var start = 0
+    for section in shown {
+      if start > index { return start }
+      start += section.rows.count
+    }
+    return 0
+  }
+
+  private mutating func open() -> [Request] {
+    guard let item = selectedItem else { return [] }
+    switch item {
+    case .resume(let path), .recording(let path): return [.openRecording(path)]
+    case .review: return [.review]
+    case .finalReview: return [.finalReview]
+    case .lesson(let id), .word(_, lesson: let id): return [.openLesson(id, step: nil)]
+    case .system(let name): return [.openSystem(name)]
+    case .broken(let problem):
+      status = problem
+      return []
+    }
+  }
+
+  private mutating func requestTestOut() -> [Request] {
+    guard case .lesson(let id) = selectedItem else {
+      status = "Select a lesson to test out of its chapter."
+      return []
+    }
+    return [.openTestOut(id)]
+  }
+
+  // MARK: Fast track
+
+  /// Lists only the fast track, with its next lesson selected, or the whole course again.
+  mutating func showTrack(_ isOn: Bool) {
+    let track = sections.flatMap(\.rows).filter(\.isOnTrack)
+    guard isOn, !track.isEmpty else {
+      let item = selectedItem
+      isTrackOnly = false
+      select(item)
+      status = isOn ? "None of the interview prep lessons are installed." : "Showing the whole course."
+      return
+    }
+    isTrackOnly = true
+    let done = track.count { $0.view.mark == .done }
+    if let next = track.first(where: { $0.view.mark != .done }) {
+      select(next.item)
+      status = "System design interview prep: \(done) of \(track.count) done. Press f to see every lesson."
+    } else {
+      select(0)
+      status = "You've finished the interview prep. Press f to see every lesson."
+    }
+  }
+
+  /// Selects an item's row, or the first row if the item isn't listed.
+  private mutating func select(_ item: Item?) { select(rows.firstIndex { $0.item == item } ?? 0) }
+
+  // MARK: Search
+
+  private mutating func search(for text: String) {
+    query = text
+    select(0)
+    status =
+      if text.isEmpty {
+        "Type a word, such as clock, quorum or linearizable."
+      } else if rows.isEmpty {
+        "Nothing matches \"\(text)\"."
+      } else {
+        "/\(text): \(rows.count) \(rows.count == 1 ? "match" : "matches"). Press Enter to open."
+      }
+  }
+
+  private mutating func updateSearch(_ key: Key) -> [Request] {
+    guard let query else { return [] }
+    switch key {
+    case .enter: return open()
+    case .up: select(selected - 1)
+    case .down, .tab: select(selected + 1)
+    case .backspace where !query.isEmpty: search(for: String(query.dropLast()))
+    case .escape, .backspace: endSearch()
+    case .character(let scalar): search(for: query + String(Character(scalar)))
+    default: break
+    }
+    return []
+  }
+
+  /// Lists everything again. The selection stays, and a selected term becomes the lesson that teaches it.
+  private mutating func endSearch() {
+    var item = selectedItem
+    if case .word(_, let lesson) = item { item = .lesson(id: lesson) }
+    query = nil
+    select(item)
+  }
+
+  // MARK: Reference cards
+
+  private static let cardInstructions =
+    "Use the arrows to scroll, Enter to retake the lesson, and Esc to go back."
+
+  mutating func show(_ card: ReferenceCard, of id: String) {
+    self.card = OpenCard(card, of: id)
+    status = Self.cardInstructions
+  }
+
+  private mutating func requestCard() -> [Request] {
+    guard case .lesson(let id) = selectedItem else {
+      status = "Only lessons have reference cards."
+      return []
+    }
+    guard rows[selected].view.mark == .done else {
+      status = "The reference card has the answers, so finish the lesson first."
+      return []
+    }
+    return [.openCard(id)]
+  }
+
+  private mutating func updateCard(_ key: Key) -> [Request] {
+    guard let id = card?.id, card?.scroll(with: key) == false else { return [] }
+    switch key {
+    case .enter:
+      card = nil
+      return [.openLesson(id, step: nil)]
+    case .escape, .character("q"), .character("r"), .backspace, .left:
+      card = nil
+      status = "Press Enter to open the lesson, or r for its reference card."
+    default: status = Self.cardInstructions
+    }
+    return []
+  }
+
+  // MARK: Drawing
+
+  mutating func resize(to size: Size, theme: Theme) { card?.resize(to: size, theme: theme) }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, theme: Theme) {
+    if let card {
+      CardPane(card.card, offset: card.offset, status: status, theme: theme).draw(on: &canvas, in: rect)
+    } else {
+      MenuPane(view, theme: theme).draw(on: &canvas, in: rect)
+    }
+  }
+}

@@ -1,0 +1,35 @@
+import Lessons
+
+/// Finds the lessons, systems, recordings and glossary terms that match some text.
+struct MenuSearch {
+  let query: String
+
+  /// Returns the matching rows of each section, followed by the matching terms. Lessons with the query in
+  /// their title come before those that only mention it.
+  func results(in sections: [Menu.Section]) -> [Menu.Section] {
+    let matching = sections.filter { !$0.title.isEmpty }.map { section in
+      let rows = section.rows.filter { Glossary.isMentioned(query, in: [$0.view.title] + $0.keywords) }
+      return Menu.Section(
+        title: section.title, rows: rows.filter(isTitleMatch) + rows.filter { !isTitleMatch($0) })
+    }
+    let ranked =
+      matching.filter { $0.rows.contains(where: isTitleMatch) }
+      + matching.filter { !$0.rows.contains(where: isTitleMatch) }
+    let glossary = Menu.Section(title: "Glossary", rows: terms(taughtIn: sections.flatMap(\.rows)))
+    return (ranked + [glossary]).filter { !$0.rows.isEmpty }
+  }
+
+  private func isTitleMatch(_ row: Menu.Row) -> Bool {
+    if case .lesson = row.item { Glossary.isMentioned(query, in: [row.view.title]) } else { false }
+  }
+
+  private func terms(taughtIn rows: [Menu.Row]) -> [Menu.Row] {
+    Glossary.entries(for: query).compactMap { entry in
+      guard let lesson = rows.first(where: { $0.item == .lesson(id: entry.lesson) }) else { return nil }
+      let details = [entry.sentence, "Press Enter for the lesson that teaches it: \(lesson.view.title)."]
+      return Menu.Row(
+        item: .word(entry.word, lesson: entry.lesson),
+        view: MenuView.Row(entry.word, about: entry.sentence, details: details))
+    }
+  }
+}

@@ -1,0 +1,41 @@
+import Drawing
+import Lessons
+import TUI
+
+/// A reference card that's open over the menu, and how far it's scrolled.
+struct OpenCard: Sendable {
+  /// The id of the card's lesson.
+  let id: String
+  let card: ReferenceCard
+  private(set) var offset = 0
+  /// The largest offset at the current screen size.
+  private var lastOffset = Int.max
+
+  init(_ card: ReferenceCard, of id: String) {
+    self.card = card
+    self.id = id
+  }
+
+  /// Scrolls the card. Returns false if the key doesn't scroll.
+  mutating func scroll(with key: Key) -> Bool {
+    switch key {
+    case .up, .character("k"): scroll(by: -1)
+    case .down, .character("j"): scroll(by: 1)
+    case .pageUp: scroll(by: -10)
+    case .pageDown, .character(" "): scroll(by: 10)
+    case .home, .character("g"): offset = 0
+    case .end, .character("G"): offset = lastOffset
+    default: return false
+    }
+    return true
+  }
+
+  mutating func resize(to size: Size, theme: Theme) {
+    lastOffset = CardPane(card, offset: 0, status: "", theme: theme).lastOffset(on: size)
+    offset = min(offset, lastOffset)
+  }
+
+  private mutating func scroll(by count: Int) {
+    offset += max(-offset, min(count, lastOffset - offset))
+  }
+}

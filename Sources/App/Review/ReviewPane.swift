@@ -1,0 +1,43 @@
+import Drawing
+import TUI
+
+/// Draws the review screen: a title, the question, a status line and the keys.
+package struct ReviewPane: Pane {
+  package var review: Review
+  package var theme: Theme
+  package init(_ review: Review, theme: Theme) {
+    self.review = review
+    self.theme = theme
+  }
+
+  /// Returns the area that the question is drawn in.
+  static func page(in size: Size) -> Rect { regions(in: Rect(size)).page }
+
+  private static func regions(in rect: Rect) -> (title: Rect, page: Rect, status: Rect, footer: Rect) {
+    let (title, below) = rect.split(top: 1)
+    let (upper, footer) = below.split(bottom: 1)
+    let (middle, status) = upper.split(bottom: upper.height > 4 ? 1 : 0)
+    // A box much larger than a question would be mostly empty.
+    let width = min(middle.width, 100)
+    let page = Rect(
+      x: middle.x + (middle.width - width) / 2, y: middle.y, width: width, height: min(middle.height, 30))
+    return (title, page, status, footer)
+  }
+
+  package func draw(on canvas: inout Canvas, in rect: Rect) {
+    canvas.clipped(to: rect) { canvas in
+      canvas.fill(rect)
+      let regions = Self.regions(in: rect)
+      let name = [
+        Span("netsplit", theme.style(.accent).adding(.bold)), Span("   review", theme.style(.muted)),
+      ]
+      canvas.write(name, at: Point(rect.x + 1, rect.y), width: regions.title.width - 2)
+      var pane = LessonPane(review.view, offset: review.offset, theme: theme, isFocused: true)
+      pane.keys = review.keys
+      pane.draw(on: &canvas, in: regions.page)
+      StatusBar(text: review.status, theme: theme).draw(on: &canvas, in: regions.status)
+      FooterBar(items: review.footer, pinned: 1, theme: theme).draw(on: &canvas, in: regions.footer)
+      theme.settle(&canvas, in: rect)
+    }
+  }
+}

@@ -1,0 +1,59 @@
+import Lessons
+
+/// Decides which questions to ask in a review on a given day.
+struct ReviewSchedule {
+  let progress: Progress
+  let shelf: LessonShelf
+  /// The number of days since 1970, in the learner's time zone.
+  let today: Int
+
+  var dueCards: [ReviewDeck.Card] { deck.due(on: today) }
+
+  /// Says when the next question comes up, for a day on which none is due.
+  var nothingDueMessage: String {
+    guard let wait = deck.wait(after: today) else {
+      return "Nothing to review yet: questions from your lessons will show up here."
+    }
+    let days = wait.days <= 1 ? "tomorrow" : "in \(wait.days) days"
+    let lessons = wait.lessons == 1 ? "1 more lesson" : "\(max(1, wait.lessons)) more lessons"
+    return "Nothing is due. The next question comes up \(days), or after \(lessons)."
+  }
+
+  func dueReview() -> Review {
+    var lessons: [String: Lesson] = [:]
+    return Review(
+      dueCards.compactMap { card in
+        if lessons[card.lesson] == nil { lessons[card.lesson] = try? shelf.lesson(card.lesson) }
+        guard let lesson = lessons[card.lesson], let question = lesson.check(card.question) else {
+          return nil
+        }
+        return Review.Asked(question, of: lesson, rung: card.rung)
+      })
+  }
+
+  /// Returns the review that ends the course.
+  func finalReview() -> Review {
+    let lessons = shelf.course.compactMap { try? shelf.lesson($0.id) }
+    let questions = FinalReview.questions(of: lessons, after: progress).map {
+      Review.Asked($0.question, of: $0.lesson, rung: ReviewDeck.ladder.count)
+    }
+    var review = Review(questions, isFinal: true)
+    if questions.contains(where: { progress.state(of: $0.lesson) != .done }) {
+      review.status = "Some questions are from lessons you haven't done yet. Press q to go back."
+    }
+    return review
+  }
+
+  /// The questions that the learner has answered, from the lessons that are still on the shelf.
+  private var deck: ReviewDeck {
+    var lessons: [String: Lesson] = [:]
+    var deck = ReviewDeck(progress) { id, question in
+      // Only progress files from older versions don't say whether a question was a quiz.
+      if lessons[id] == nil { lessons[id] = try? shelf.lesson(id) }
+      return lessons[id]?.check(question) != nil
+    }
+    let known = Set(shelf.course.map(\.id))
+    deck.cards.removeAll { !known.contains($0.lesson) }
+    return deck
+  }
+}

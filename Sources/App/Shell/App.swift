@@ -1,0 +1,494 @@
+import Drawing
+import Engine
+import Lessons
+import Sessions
+import TUI
+
+/// The program's state between a key and a frame. It routes input to the current screen, performs the
+/// screen's requests, and saves what changed. `EventLoop` connects it to a terminal and a clock.
+package struct App {
+  /// What the event loop should do after an update.
+  package enum Outcome: Equatable, Sendable { case proceed, quit, repaint, suspend, copy(String) }
+
+  /// The menu outlives the other screens, so that it keeps its selection and its filter.
+  package private(set) var menu: Menu
+  package private(set) var settings: Settings
+  /// A warning about the learner's files: that nothing can be saved, or that something couldn't be read.
+  package let notice: String?
+  private(set) var shelf: LessonShelf
+  var tracker: ProgressTracker
+  var jobs = JobRunner()
+
+  private var screen = Screen.menu
+  private let files: PersonalFiles
+  private var recorder: Recorder
+  private var frames = FrameCache()
+  /// The theme that suits the terminal, before the settings are applied.
+  private var terminalTheme: Theme
+  private var size = Size(80, 24)
+  private var keyboard = Keyboard()
+  /// The lesson file that an author is previewing.
+  private var authoredFile: AuthoredFile?
+
+  /// - Parameter problem: A problem with the configuration file, to show in the status line.
+  package init(
+    files: PersonalFiles, shelf: LessonShelf, theme: Theme, settings: Settings = Settings(),
+    problem: String? = nil
+  ) {
+    self.files = files
+    self.shelf = shelf
+    self.settings = settings
+    terminalTheme = theme
+    let storageProblem = files.prepare() ? nil : "Nothing from this session will be saved: \(files.obstacle)."
+    let stored = files.progressFile.read(renaming: shelf.renamedIDs)
+    notice = storageProblem ?? stored.problem ?? problem
+    recorder = Recorder(files: files, storageProblem: storageProblem)
+    tracker = ProgressTracker(stored.progress, files: files, storageProblem: storageProblem)
+    menu = Menu(shelf: shelf, progress: stored.progress, files: files)
+    if let newest = files.entries().first {
+      menu.offerResume(newest, shelf: shelf, progress: stored.progress)
+    }
+    if let notice { menu.status = notice }
+  }
+
+  /// A copy of the run on the screen. Don't hold on to it while the run changes, or its storage is copied.
+  package var play: Play? { screen.play }
+  package var review: Review? { screen.review }
+  package var isInMenu: Bool { if case .menu = screen { true } else { false } }
+  package var theme: Theme { terminalTheme.applying(settings) }
+  /// Whether a run is playing, so that frames follow without input.
+  package var isMoving: Bool { !jobs.isRunning && play?.isMoving == true }
+  /// Whether the run has work left for `work()`.
+  package var isWorking: Bool { !jobs.isRunning && play.map { $0.isWorking || $0.isReading } == true }
+  var isAuthoring: Bool { authoredFile != nil }
+  /// Whether keys are queued instead of handled.
+  private var isBusy: Bool { jobs.isRunning || play?.isWorking == true }
+
+  // MARK: Opening and closing
+
+  /// Opens a lesson at a step. The default is the step where the learner left off, or else the first.
+  package mutating func open(lesson name: String, step: String? = nil) throws {
+    load(try launcher.lesson(name, step: step))
+  }
+
+  /// Opens a system for free play, with its default nodes and settings.
+  package mutating func open(system name: String, seed: UInt64 = 1) throws {
+    open(try launcher.scenario(ofSystem: name, seed: seed), named: name)
+  }
+
+  /// Opens a scenario for free play.
+  ///
+  /// - Parameters:
+  ///   - name: What the recording is named after.
+  ///   - end: If given, the script is played up to this time and then rewound, so its markers are in place.
+  package mutating func open(_ scenario: Scenario, named name: String, playedTo end: Instant? = nil) {
+    show(Launch(play: Play(Session(scenario)), destination: .newFile(named: name)))
+    guard let end else { return }
+    _ = updatePlay { play in
+      play.show(playedTo: end)
+      return []
+    }
+  }
+
+  /// Previews a lesson file while it's being written. Neither runs nor progress are saved.
+  package mutating func author(_ path: String) throws {
+    let file = AuthoredFile(path)
+    show(try launcher.preview(of: path))
+    authoredFile = file
+  }
+
+  /// Continues a recording where it stopped. If its text has errors, the menu reports them.
+  ///
+  /// - Throws: `StoreError` if the file can't be read.
+  package mutating func resume(_ path: String) throws {
+    load(try launcher.recording(at: path))
+  }
+
+  /// Shows the last run of a recording without changing the file.
+  package mutating func replay(_ last: Run, of recording: Recording) {
+    show(Launch(play: Play(replaying: last, of: recording)))
+  }
+
+  /// Opens the questions that are due, or the final review. Returns an explanation if there's nothing to ask.
+  package mutating func openReview(isFinal: Bool = false) -> String? {
+    let schedule = ReviewSchedule(progress: tracker.progress, shelf: shelf, today: files.today)
+    let review = isFinal ? schedule.finalReview() : schedule.dueReview()
+    guard !review.asked.isEmpty else { return schedule.nothingDueMessage }
+    close()
+    screen = .review(review)
+    resize(to: size)
+    return nil
+  }
+
+  /// Cancels any job, and ends the recording of the run on the screen.
+  package mutating func close() {
+    jobs.cancel()
+    screen.updatePlay { if !$0.isReplay, $0.hasBegun { $0.finish() } }
+    save()
+    recorder.close()
+  }
+
+  /// Retries any failed writes after `close()`. Returns a message if part of this session wasn't saved.
+  package mutating func finish() -> String? {
+    tracker.retryWrites()
+    return tracker.failure ?? recorder.failure
+  }
+
+  private var launcher: Launcher { Launcher(files: files, shelf: shelf, progress: tracker.progress) }
+
+  private mutating func load(_ job: @escaping Launcher.Job) {
+    _ = startJob(job) { app, result in
+      switch result {
+      case .success(let launch): app.show(launch)
+      case .failure(let error): app.showMenu(status: error.description)
+      }
+      return .proceed
+    }
+  }
+
+  private mutating func show(_ launch: Launch) {
+    close()
+    var play = launch.play
+    if let notice, case .newFile? = launch.destination { play.status = notice }
+    if let speed = settings.speed { play.speed = speed }
+    if let stamps = settings.stamps, play.lesson?.layout.stamps == nil {
+      play.hand(.set(.stamps(stamps)))
+    }
+    // An author stays with the lesson that's being written.
+    if play.authoring == nil, let id = play.lesson?.lesson.header.id {
+      play.following = shelf.sequel(of: id, progress: tracker.progress, onFastTrack: menu.isTrackOnly)
+    }
+    tracker.startTracking(play.lesson)
+    if let destination = launch.destination { recorder.start(destination, for: &play) }
+    screen = .play(play)
+    if launch.destination != nil { save() }
+  }
+
+  private mutating func showMenu(status: String?) {
+    close()
+    var item = menu.selectedItem
+    // The lesson may have been opened from the command line, or from the lesson before it.
+    if let run = play?.lesson, !run.isTestOut { item = .lesson(id: run.lesson.header.id) }
+    let isTrackOnly = menu.isTrackOnly
+    menu = Menu(shelf: shelf, progress: tracker.progress, files: files)
+    if isTrackOnly { menu.showTrack(true) }
+    if let index = menu.rows.firstIndex(where: { $0.item == item }) { menu.select(index) }
+    if let status { menu.status = status }
+    screen = .menu
+  }
+
+  // MARK: Input
+
+  package mutating func update(_ key: Key) -> Outcome {
+    invalidateFrame()
+    if isBusy { return updateWhileBusy(key) }
+    if case .mouse(let mouse) = key { return update(mouse) }
+    if case .paste(let text) = key { return paste(text) }
+    // Shortcuts work on any keyboard layout, but text is taken as it's typed.
+    guard let translated = screen.isEditingText ? key : keyboard.latin(key) else {
+      report("\(key) isn't a shortcut. Switch the keyboard to Latin letters (English).")
+      return .proceed
+    }
+    switch screen {
+    case .menu: return perform(menu.update(translated))
+    case .review: return perform(screen.updateReview { $0.update(translated) } ?? [])
+    case .play: break
+    }
+    return startPlayJob {
+      $0.update(translated)
+    } then: {
+      $0.finishUpdate($1, previousEnd: $2)
+    }
+  }
+
+  private mutating func update(_ mouse: Mouse) -> Outcome {
+    guard settings.mouse else { return .proceed }
+    if isInMenu { return perform(menu.update(mouse, on: size, theme: theme)) }
+    screen.updateReview { $0.update(mouse) }
+    let target = play.flatMap { frames.diagram.target(at: mouse.point, in: $0.world) }
+    let loss = frames.diagram.loss(at: mouse.point)
+    return startPlayJob {
+      $0.update(mouse, on: target, loss)
+    } then: {
+      $0.finishUpdate($1, previousEnd: $2)
+    }
+  }
+
+  private mutating func paste(_ text: String) -> Outcome {
+    if play == nil { report("You can't paste here.") }
+    return updatePlay { play in
+      play.paste(text)
+      return []
+    }
+  }
+
+  private mutating func updateWhileBusy(_ key: Key) -> Outcome {
+    switch key {
+    case .control("c"):
+      jobs.cancel()
+      return .quit
+    case .control("l"): return .repaint
+    case .control("z"): return .suspend
+    case .escape, .character("q"):
+      let wasRunning = jobs.isRunning
+      jobs.queuedKeys = []
+      jobs.cancel()
+      if play?.isWorking == true { return updatePlay { $0.update(key) } }
+      screen.updatePlay { $0.isPlaying = false }
+      if wasRunning { report("Canceled. Nothing was changed.") }
+    case .mouse, .resize, .terminated: break
+    default: jobs.queuedKeys.append(key)
+    }
+    return .proceed
+  }
+
+  /// Returns the next key that was pressed while the program was busy; nil if it still is.
+  mutating func dequeueKey() -> Key? {
+    jobs.queuedKeys.isEmpty || isBusy ? nil : jobs.queuedKeys.removeFirst()
+  }
+
+  // MARK: Updating the run
+
+  /// Changes the run on this thread, saves the result, and performs the requests that `change` returns.
+  mutating func updatePlay(_ change: (inout Play) -> [Request]) -> Outcome {
+    guard let end = play?.session.end, let requests = screen.updatePlay(change) else { return .proceed }
+    return finishUpdate(requests, previousEnd: end)
+  }
+
+  private mutating func finishUpdate(_ requests: [Request], previousEnd: Instant) -> Outcome {
+    screen.updatePlay { play in
+      play.openPasted()
+      // Unlike playback, a step is recorded immediately, because no next frame is waiting.
+      if !play.isReplay, play.session.end > previousEnd { play.noteReached() }
+    }
+    save()
+    return perform(requests)
+  }
+
+  /// Advances a playing run by some real time.
+  package mutating func tick(_ elapsed: Duration) {
+    guard isMoving else { return }
+    guard play?.lesson != nil else {
+      screen.updatePlay { $0.tick(elapsed) }
+      return finishTick(elapsed)
+    }
+    // A lesson evaluates its conditions after every event, which can be slow.
+    _ = startPlayJob {
+      $0.tick(elapsed)
+    } then: { app, _, _ in
+      app.finishTick(elapsed)
+      return .proceed
+    }
+  }
+
+  private mutating func finishTick(_ elapsed: Duration) {
+    frames.age(by: elapsed)
+    screen.updatePlay { recorder.notePlayback(of: &$0, for: elapsed) }
+    save()
+  }
+
+  /// Does one slice of the run's pending work, such as a long seek.
+  package mutating func work() {
+    guard isWorking, let isLongTask = play?.isWorking else { return }
+    _ = startPlayJob { play in
+      if isLongTask { play.work() } else { play.followPanels() }
+    } then: { app, _, _ in
+      if isLongTask {
+        app.screen.updatePlay { play in
+          play.openPasted()
+          if !play.isWorking, !play.isReplay { play.noteReached() }
+        }
+      }
+      app.invalidateFrame()
+      app.save()
+      return .proceed
+    }
+  }
+
+  /// Reports how much real time `work()` has just taken.
+  mutating func note(workTime: Duration) { screen.updatePlay { $0.worked(for: workTime) } }
+
+  /// Reports how long it's been since the last key.
+  mutating func note(idle: Duration) { screen.updatePlay { $0.note(idle: idle) } }
+
+  /// Reloads the author's lesson if its file was saved. Returns whether it was.
+  mutating func reloadAuthoredFile() -> Bool {
+    guard authoredFile?.hasChanged() == true, let path = authoredFile?.path, play != nil else { return false }
+    invalidateFrame()
+    do {
+      let lesson = try LessonFile.read(path, systems: shelf.systems)
+      _ = startPlayJob {
+        $0.reload(lesson)
+      } then: { _, _, _ in
+        .proceed
+      }
+    } catch {
+      screen.updatePlay { $0.authoring?.problems = Authoring.problems(error) }
+      report(error.lines.first ?? "")
+    }
+    return true
+  }
+
+  /// Saves the new lines of the recording, and the learner's progress in the lesson.
+  private mutating func save() {
+    let isPreview = isAuthoring
+    screen.updatePlay { play in
+      let lines = play.takeLines()
+      guard !isPreview else { return }
+      if !play.isReplay { recorder.append(lines, of: &play) }
+      if let lesson = play.lesson, let message = tracker.record(lesson, in: shelf) { play.status = message }
+    }
+  }
+
+  // MARK: Jobs
+
+  /// Runs `work` in the background if there's an event loop to keep responsive, and otherwise right here.
+  private mutating func startJob<Product: Sendable>(
+    _ work: @escaping @Sendable (TaskProgress) -> Product,
+    then completion: @escaping (inout App, Product) -> Outcome
+  ) -> Outcome {
+    guard let longestWait = jobs.longestWait else { return completion(&self, work(TaskProgress())) }
+    jobs.start(work, then: completion)
+    return finishJob(within: longestWait) ?? .proceed
+  }
+
+  /// Changes the run in a job. In the background it works on a copy, so that canceling leaves no trace.
+  ///
+  /// - Parameter completion: Receives what `change` returned, and the run's latest moment before the change.
+  private mutating func startPlayJob<Product: Sendable>(
+    _ change: @escaping @Sendable (inout Play) -> Product,
+    then completion: @escaping (inout App, Product, Instant) -> Outcome
+  ) -> Outcome {
+    guard let end = play?.session.end else { return .proceed }
+    guard jobs.longestWait != nil, let original = play else {
+      guard let product = screen.updatePlay(change) else { return .proceed }
+      return completion(&self, product, end)
+    }
+    return startJob { progress -> (play: Play, product: Product) in
+      var play = original
+      play.progress = progress
+      let product = change(&play)
+      // Evaluate these now, so the next frame doesn't stall.
+      play.lesson?.readLiveValues(in: play.session)
+      return (play, product)
+    } then: { app, result in
+      var play = result.play
+      play.size = app.size
+      app.screen = .play(play)
+      return completion(&app, result.product, end)
+    }
+  }
+
+  /// Applies the result of the background job. Returns nil if it isn't ready within `timeout`.
+  mutating func finishJob(within timeout: Duration) -> Outcome? {
+    guard let completion = jobs.takeCompletion(within: timeout) else { return nil }
+    invalidateFrame()
+    return completion(&self)
+  }
+
+  // MARK: Requests
+
+  /// Performs every request, and returns the last outcome that needs the event loop's attention.
+  private mutating func perform(_ requests: [Request]) -> Outcome {
+    var outcome = Outcome.proceed
+    for request in requests {
+      do {
+        outcome = try perform(request) ?? outcome
+      } catch let error as Launcher.NoTestOut {
+        report(error.message)
+      } catch let error as LessonFileError {
+        showMenu(status: error.lines.first)
+      } catch {
+        showMenu(status: "\(error)")
+      }
+    }
+    return outcome
+  }
+
+  private mutating func perform(_ request: Request) throws -> Outcome? {
+    switch request {
+    case .quit: return .quit
+    case .repaint: return .repaint
+    case .suspend: return .suspend
+    case .lessons:
+      if isInMenu || isAuthoring { return .quit }
+      showMenu(status: nil)
+    case .openLesson(let id, let step): try open(lesson: id, step: step)
+    case .openCard(let id):
+      menu.show(ReferenceCard(try shelf.lesson(id)), of: id)
+      menu.resize(to: size, theme: theme)
+    case .openTestOut(let id): if let launch = try launcher.testOut(ofChapterOf: id) { show(launch) }
+    case .openSystem(let name): try open(system: name)
+    case .openRecording(let path): try resume(path)
+    case .resetProgress:
+      // Leave the lesson first, or it would save its place again.
+      close()
+      screen = .menu
+      showMenu(status: tracker.reset())
+    case .review, .finalReview:
+      if let message = openReview(isFinal: request == .finalReview) { report(message) }
+    case .reviewed(let answer): if let message = tracker.record(reviewed: answer) { report(message) }
+    case .set(let setting):
+      settings.apply(setting)
+      if case .lang(let languages) = setting { shelf = shelf.read(in: languages) }
+    case .toggleMouse:
+      settings.mouse.toggle()
+      report(Setting.mouse(settings.mouse).sentence)
+    case .copy(let panel):
+      guard let copy = play.flatMap({ PanelCopy(of: panel, in: $0, size: size, theme: theme) }) else { break }
+      let isSaved = recorder.isEnabled && files.keep(copied: copy.text)
+      report(copy.confirmation(savedTo: isSaved ? files.copied : nil))
+      return .copy(copy.text)
+    case .write(let path, let text, let what): report(files.create(path, text, what: what))
+    }
+    return nil
+  }
+
+  /// Shows a message in the status line of the current screen.
+  private mutating func report(_ message: String) {
+    screen.updatePlay { $0.status = message }
+    screen.updateReview { $0.status = message }
+    if isInMenu { menu.status = message }
+  }
+
+  // MARK: Drawing
+
+  package mutating func resize(to size: Size) {
+    self.size = size
+    screen.updatePlay { $0.size = size }
+    screen.updateReview { $0.size = size }
+    if isInMenu { menu.resize(to: size, theme: theme) }
+  }
+
+  /// Sets the theme that suits the terminal. The settings still override it.
+  package mutating func setTerminalTheme(_ theme: Theme) {
+    terminalTheme = theme
+    invalidateFrame()
+  }
+
+  /// Makes the next frame draw everything, because something other than time has changed.
+  mutating func invalidateFrame() { frames.invalidate() }
+
+  /// Returns the next frame, reusing as much of the previous one as possible.
+  package mutating func frame(_ size: Size) -> Canvas {
+    if !jobs.isRunning, let play, let frame = frames.advance(play, size: size, theme: theme) { return frame }
+    var canvas = Canvas(size)
+    draw(on: &canvas)
+    frames.store(canvas)
+    return canvas
+  }
+
+  /// Draws a whole frame.
+  package func draw(on canvas: inout Canvas) {
+    let rect = Rect(canvas.size)
+    switch screen {
+    case .menu: menu.draw(on: &canvas, in: rect, theme: theme)
+    case .play(let play): play.draw(on: &canvas, theme: theme, cache: frames.diagram)
+    case .review(let review): ReviewPane(review, theme: theme).draw(on: &canvas, in: rect)
+    }
+    // A long task shows its own progress.
+    if let pane = jobs.progressPane(theme: theme), play?.isWorking != true {
+      pane.draw(on: &canvas, in: rect)
+    }
+  }
+}

@@ -1,0 +1,130 @@
+import TUI
+
+/// Connects an `App` to a terminal and the wall clock. While nothing moves, it sleeps until a key arrives.
+package struct EventLoop {
+  /// The most real time that one frame plays, so a run doesn't jump ahead after the process was suspended.
+  private static let longestTick = Duration.milliseconds(250)
+  private static let filePollInterval = Duration.milliseconds(250)
+  private static let jobPollInterval = Duration.milliseconds(5)
+  /// How often a lesson gets the chance to offer a hint to an idle learner, and for how long.
+  private static let idlePollInterval = Duration.seconds(30)
+  private static let longestIdleTime = Duration.seconds(120)
+
+  private enum Exit {
+    case quit
+    case signal(Int32)
+  }
+
+  private let frameInterval: Duration
+  private var lastIteration = ContinuousClock.now
+  private var lastFileCheck = ContinuousClock.now
+  private var idleTime = Duration.zero
+  private var needsFrame = true
+
+  /// Runs the program until the learner quits or a signal ends it.
+  ///
+  /// - Parameter longestWait: How long handling a key may block the screen before it moves to the background.
+  /// - Returns: The signal that ended the program, or nil if the learner quit.
+  package static func run(
+    _ app: inout App, on terminal: inout some Terminal, frameInterval: Duration = .milliseconds(33),
+    longestWait: Duration = .milliseconds(50)
+  ) -> Int32? {
+    app.jobs.longestWait = longestWait
+    defer { app.jobs.longestWait = nil }
+    var loop = EventLoop(frameInterval: frameInterval)
+    while true {
+      guard let exit = loop.iterate(&app, on: &terminal) else { continue }
+      app.close()
+      return if case .signal(let signal) = exit { signal } else { nil }
+    }
+  }
+
+  private init(frameInterval: Duration) {
+    self.frameInterval = frameInterval
+  }
+
+  /// Draws a frame if one is needed, waits for a key, lets time pass, and handles the keys.
+  private mutating func iterate(_ app: inout App, on terminal: inout some Terminal) -> Exit? {
+    if needsFrame {
+      terminal.setMouse(app.settings.mouse)
+      needsFrame = !terminal.show(app.frame(terminal.size))
+    }
+    let key = terminal.nextKey(within: timeout(for: app))
+    let now = ContinuousClock.now
+    let elapsed = now - lastIteration
+    lastIteration = now
+
+    if key != nil {
+      idleTime = .zero
+    } else if !needsFrame, !app.isMoving, !app.isWorking, !app.jobs.isRunning {
+      idleTime += elapsed
+      app.note(idle: idleTime)
+      redrawEverything(&app)
+    }
+    if app.isAuthoring, !app.jobs.isRunning, now - lastFileCheck >= Self.filePollInterval {
+      lastFileCheck = now
+      if app.reloadAuthoredFile() { needsFrame = true }
+    }
+    if app.jobs.isRunning {
+      if app.jobs.addElapsed(elapsed) { redrawEverything(&app) }
+      if let outcome = app.finishJob(within: .zero), let exit = apply(outcome, to: &terminal) { return exit }
+    } else if app.isMoving {
+      app.tick(min(elapsed, Self.longestTick))
+      needsFrame = true
+    }
+    if app.isWorking {
+      // Stop after one frame's time, so that the progress bar moves and Esc is noticed.
+      repeat { app.work() } while app.isWorking && .now - now < frameInterval
+      app.note(workTime: .now - now)
+      needsFrame = true
+    }
+    return handleKeys(startingWith: key, in: &app, on: &terminal)
+  }
+
+  /// Returns how long to wait for a key; nil waits indefinitely.
+  private func timeout(for app: App) -> Duration? {
+    if app.jobs.isRunning { return Self.jobPollInterval }
+    if app.isWorking || !app.jobs.queuedKeys.isEmpty { return .zero }
+    if app.isMoving { return max(.zero, frameInterval - (.now - lastIteration)) }
+    if needsFrame { return frameInterval }
+    if app.isAuthoring { return Self.filePollInterval }
+    return app.play?.waitsForIdle == true && idleTime < Self.longestIdleTime ? Self.idlePollInterval : nil
+  }
+
+  /// Handles every key that's waiting, so that a burst of keys costs only one frame.
+  private mutating func handleKeys(
+    startingWith first: Key?, in app: inout App, on terminal: inout some Terminal
+  ) -> Exit? {
+    while let queued = app.dequeueKey() {
+      if let exit = apply(app.update(queued), to: &terminal) { return exit }
+    }
+    var next = first
+    while let key = next {
+      app.resize(to: terminal.size)
+      switch key {
+      case .terminated(let signal): return .signal(signal)
+      case .resize: redrawEverything(&app)
+      default: if let exit = apply(app.update(key), to: &terminal) { return exit }
+      }
+      next = terminal.nextKey(within: .zero)
+    }
+    return nil
+  }
+
+  private mutating func apply(_ outcome: App.Outcome, to terminal: inout some Terminal) -> Exit? {
+    needsFrame = true
+    switch outcome {
+    case .proceed: break
+    case .repaint: terminal.repaint()
+    case .suspend: terminal.suspend()
+    case .copy(let text): terminal.copy(text)
+    case .quit: return .quit
+    }
+    return nil
+  }
+
+  private mutating func redrawEverything(_ app: inout App) {
+    app.invalidateFrame()
+    needsFrame = true
+  }
+}

@@ -1,0 +1,47 @@
+import Drawing
+import TUI
+
+/// Keeps the last frame, so that a playing run only redraws what moves.
+///
+/// Messages move in every frame, the cluster is redrawn ten times a second, and text three times. Nobody
+/// reads faster than that, and it keeps digits from flickering.
+struct FrameCache {
+  // Both are slightly less than a whole number of frames.
+  private static let clusterInterval = Duration.milliseconds(95)
+  private static let textInterval = Duration.milliseconds(280)
+
+  let diagram = DiagramCache()
+  private var canvas = Canvas(Size(0, 0))
+  /// The real time since the whole frame was drawn.
+  private var textAge = FrameCache.textInterval
+  /// The real time since the cluster was drawn.
+  private var clusterAge = Duration.zero
+
+  mutating func invalidate() { textAge = Self.textInterval }
+
+  mutating func age(by elapsed: Duration) {
+    textAge += elapsed
+    clusterAge += elapsed
+  }
+
+  /// Keeps a frame that was drawn from scratch.
+  mutating func store(_ frame: Canvas) {
+    canvas = frame
+    textAge = .zero
+    clusterAge = .zero
+  }
+
+  /// Returns the last frame with its moving parts redrawn; nil if the whole frame has to be drawn.
+  mutating func advance(_ play: Play, size: Size, theme: Theme) -> Canvas? {
+    guard play.isMoving, textAge < Self.textInterval, canvas.size == size, diagram.hasGround else {
+      return nil
+    }
+    // Other pictures move too, and can't be redrawn on their own.
+    guard play.home == .diagram, play.comparing == nil else { return nil }
+    canvas.dirtyRows = .none
+    if clusterAge < Self.clusterInterval, diagram.redraw(play.world, on: &canvas) { return canvas }
+    clusterAge = .zero
+    play.drawCluster(on: &canvas, theme: theme, cache: diagram)
+    return canvas
+  }
+}

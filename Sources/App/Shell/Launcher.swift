@@ -1,0 +1,105 @@
+import Engine
+import Lessons
+import Sessions
+
+/// A run that's ready to go on the screen.
+struct Launch: Sendable {
+  let play: Play
+  /// Where the run is recorded; nil if it isn't.
+  var destination: Recorder.Destination?
+}
+
+/// Prepares runs from lessons, systems and recordings. It reads files, but changes nothing.
+struct Launcher {
+  /// The slow part of a launch, which can run in the background.
+  typealias Job = @Sendable (TaskProgress) -> Result<Launch, StoreError>
+
+  /// The reason that a chapter can't be tested out of.
+  struct NoTestOut: Error {
+    let message: String
+  }
+
+  let files: PersonalFiles
+  let shelf: LessonShelf
+  let progress: Progress
+
+  /// Prepares a lesson at a step. The default is the step where the learner left off, or else the first.
+  func lesson(_ name: String, step: String?) throws -> Job {
+    let lesson = try shelf.lesson(name)
+    let id = lesson.header.id
+    let savedStep = progress.step(in: id)
+    // Only the recording knows what the learner has built so far.
+    if step == nil, lesson.keepsSettings, let savedStep, let path = newestRecording(of: id, in: savedStep) {
+      return try recording(at: path)
+    }
+    let start = try step.map { try lesson.step(named: $0).id } ?? savedStep
+    var run = LessonRun(lesson)
+    // A finished lesson has no saved step, and starts over.
+    if savedStep != nil { run.restore(progress) }
+    return { [run] task in
+      task.begin("Opening \(lesson.header.title)")
+      let play = Play(run, LessonRun.session(for: lesson), step: start)
+      return .success(Launch(play: play, destination: .newFile(named: id)))
+    }
+  }
+
+  /// Prepares to continue a recording where it stopped. The job fails if the text has errors.
+  ///
+  /// - Throws: `StoreError` if the file can't be read.
+  func recording(at path: String) throws -> Job {
+    let text = try files.text(ofRecording: path)
+    return { [shelf, progress] task in
+      task.begin("Replaying the run to where you left off")
+      return Result { () throws(StoreError) in
+        let resumption = try Resumption(of: text, shelf: shelf, progress: progress)
+        let destination: Recorder.Destination =
+          switch resumption.continuation {
+          case .sameFile: .sameFile(text)
+          case .copy: .copy(of: text.path)
+          case .restart(let lesson): .newFile(named: lesson)
+          }
+        return Launch(play: resumption.play, destination: destination)
+      }
+    }
+  }
+
+  /// Prepares the test for the chapter that contains a lesson; nil if the lesson is unknown.
+  ///
+  /// - Throws: `NoTestOut` if the chapter has no test, or the error from loading its last lesson.
+  func testOut(ofChapterOf id: String) throws -> Launch? {
+    guard let last = shelf.chapter(of: id).last else { return nil }
+    let lesson = try shelf.lesson(last.id)
+    guard lesson.scorecard == nil else {
+      throw NoTestOut(message: "This chapter has no test-out: pass \"\(last.title)\" to complete it.")
+    }
+    guard let play = Play(testOutOf: lesson) else {
+      throw NoTestOut(
+        message: "This chapter has no test-out: its last lesson, \(last.title), has no stretch goal.")
+    }
+    return Launch(play: play, destination: .newFile(named: last.id))
+  }
+
+  /// Prepares an author's preview of a lesson file.
+  func preview(of path: String) throws -> Launch {
+    let lesson = try LessonFile.read(path, systems: shelf.systems)
+    var play = Play(LessonRun(lesson, isPreview: true), LessonRun.session(for: lesson), step: nil)
+    play.authoring = Authoring()
+    return Launch(play: play)
+  }
+
+  /// Returns a scenario with a system's default nodes and settings.
+  func scenario(ofSystem name: String, seed: UInt64) throws -> Scenario {
+    let system = try shelf.systems.entry(named: name)
+    let description = system.schema.description
+    let roster = Roster(nodes: description.nodes, clients: description.clients)
+    return Scenario(system: system, version: description.version, seed: seed, roster: roster)
+  }
+
+  /// Returns the path of a lesson's newest recording, provided that it ends in the given step.
+  private func newestRecording(of lesson: String, in step: String) -> String? {
+    guard let newest = files.entries().first(where: { $0.name.hasPrefix(lesson) }),
+      let place = try? files.read(newest.path, systems: shelf.systems).recording.lesson
+    else { return nil }
+    return place.lesson == lesson && place.step == step ? newest.path : nil
+  }
+}

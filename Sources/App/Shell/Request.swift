@@ -1,0 +1,41 @@
+import Lessons
+import TUI
+
+/// Something that a screen can't do itself, and asks `App` to do.
+package enum Request: Equatable, Sendable {
+  case quit
+  /// Go back to the course menu.
+  case lessons
+  case repaint
+  case suspend
+  case openLesson(String, step: String?)
+  /// Show the reference card of the lesson with this id.
+  case openCard(String)
+  /// Open the test for the chapter that contains the lesson with this id.
+  case openTestOut(String)
+  case openSystem(String)
+  case openRecording(String)
+  case resetProgress
+  /// Open the questions that are due for review.
+  case review
+  /// Open the review that ends the course.
+  case finalReview
+  /// Save an answer given in a review.
+  case reviewed(Progress.Answer)
+  case set(Setting)
+  case toggleMouse
+  /// Create a file at a path with some text. `what` describes the text for the status line.
+  case write(String, String, what: String)
+  /// Copy a panel's text to the terminal's clipboard.
+  case copy(PanelID)
+
+  /// Creates the request for Ctrl-C, Ctrl-L or Ctrl-Z, which mean the same everywhere. Fails for other keys.
+  init?(terminalKey key: Key) {
+    switch key {
+    case .control("c"): self = .quit
+    case .control("l"): self = .repaint
+    case .control("z"): self = .suspend
+    default: return nil
+    }
+  }
+}

@@ -1,0 +1,108 @@
+import Sessions
+
+/// Writes the run on the screen to its recording file.
+///
+/// If a write fails, the recording ends there and the run's status line says so.
+struct Recorder {
+  /// The file that a run is recorded in.
+  enum Destination: Sendable {
+    /// A new file, named after the lesson or system and the time at which the run begins.
+    case newFile(named: String)
+    /// The recording that was read. If another process has taken it over since, a copy is used.
+    case sameFile(TextFile)
+    /// A new file next to the recording at this path, which stays as it is.
+    case copy(of: String)
+  }
+
+  private enum State {
+    case stopped
+    /// Lines are held back until something happens in the run that's worth a file.
+    case buffering(name: String, lines: [String])
+    case writing(RecordingFile)
+  }
+
+  /// How often a playing run records how far it has come.
+  private static let checkpointInterval = Duration.seconds(1)
+
+  /// Why a run of this session wasn't saved completely; nil if all were.
+  private(set) var failure: String?
+  private let files: PersonalFiles
+  private let storageProblem: String?
+  private var state = State.stopped
+  private var timeSinceCheckpoint = Duration.zero
+
+  /// - Parameter storageProblem: Why nothing can be saved; nil if the files are writable.
+  init(files: PersonalFiles, storageProblem: String?) {
+    self.files = files
+    self.storageProblem = storageProblem
+  }
+
+  var isEnabled: Bool { storageProblem == nil }
+
+  /// Starts recording a run. The previous recording has to be closed.
+  mutating func start(_ destination: Destination, for play: inout Play) {
+    guard isEnabled else { return }
+    do throws(StoreError) {
+      switch destination {
+      case .newFile(let name): state = .buffering(name: name, lines: [])
+      case .sameFile(let text):
+        if let file = try RecordingFile(continuing: text) {
+          state = .writing(file)
+        } else {
+          state = .writing(try files.next(after: text.path, text.isCut ? text.lines.dropLast() : text.lines))
+          play.status = "This run is open in another netsplit, so you're working on a copy."
+        }
+      case .copy(let path):
+        // The whole recording already covers the lines that are waiting.
+        _ = play.takeLines()
+        state = .writing(try files.next(after: path, play.wholeRecording()))
+      }
+    } catch { fail(with: error, in: &play) }
+  }
+
+  /// Appends the lines that a run has produced since the last call.
+  mutating func append(_ lines: [String], of play: inout Play) {
+    if let storageProblem, !lines.isEmpty, play.hasBegun { failure = storageProblem }
+    do throws(StoreError) {
+      switch state {
+      case .stopped: break
+      case .buffering(let name, let buffered) where play.hasBegun:
+        let file = try files.newRecording(of: name)
+        try write(buffered + lines, to: file)
+      case .buffering(let name, let buffered): state = .buffering(name: name, lines: buffered + lines)
+      case .writing where lines.isEmpty: break
+      case .writing(let file) where file.isFull:
+        state = .writing(try files.next(after: file.path, play.wholeRecording()))
+        file.close()
+      case .writing(let file): try write(lines, to: file)
+      }
+    } catch { fail(with: error, in: &play) }
+  }
+
+  /// Has a playing run note how far it has come, once a second and whenever it stops.
+  mutating func notePlayback(of play: inout Play, for elapsed: Duration) {
+    timeSinceCheckpoint += elapsed
+    guard timeSinceCheckpoint >= Self.checkpointInterval || !play.isMoving else { return }
+    timeSinceCheckpoint = .zero
+    if !play.isReplay { play.noteReached() }
+  }
+
+  mutating func close() {
+    if case .writing(let file) = state { file.close() }
+    state = .stopped
+  }
+
+  private mutating func write(_ lines: [String], to file: RecordingFile) throws(StoreError) {
+    var file = file
+    // Keep the file even if the write fails, so that it gets closed.
+    defer { state = .writing(file) }
+    try file.append(lines)
+  }
+
+  private mutating func fail(with error: StoreError, in play: inout Play) {
+    close()
+    let message = "The recording of this run is incomplete: \(error)."
+    failure = message
+    play.status = message
+  }
+}
