@@ -1,60 +1,63 @@
 import Engine
 
-/// The text of trace records. All parts of the program that describe an event take their text from here.
+/// Descriptions of trace records. Everything that displays an event gets its text from here.
 extension TraceView {
-  /// The description without the time and the nodes. Times in it are exact: `answer t1=1500ms`.
+  /// A description of the event without its time or nodes. Durations are exact: `answer t1=1500ms`.
   package var text: String { text { $0.description } }
-  /// The same description with rounded times: `answer t1=1.5 s`.
+
+  /// Like `text`, but with rounded durations: `answer t1=1.5 s`.
   package var words: String { text(readable) }
 
-  /// The whole sentence for the status line, such as `n2 receives from n1: vote epoch=2.`
+  /// A full sentence for the status line, such as `n2 receives from n1: vote epoch=2.`
   package var sentence: String {
     let name = node.map(roster.name) ?? ""
-    let peer = other.map(roster.name) ?? ""
+    let peerName = other.map(roster.name) ?? ""
     return switch kind {
-    case .send: "\(name) sends to \(peer): \(words)."
-    case .receive: "\(name) receives from \(peer): \(words)."
-    case .lost: "\(name) to \(peer): \(words)."
+    case .send: "\(name) sends to \(peerName): \(words)."
+    case .receive: "\(name) receives from \(peerName): \(words)."
+    case .lost: "\(name) to \(peerName): \(words)."
     case .command: "Command: \(text)."
     case .timer: "\(name): \(text) fires."
     default: name.isEmpty ? "\(words)." : "\(name) \(words)."
     }
   }
 
-  private func text(_ value: (Value) -> String) -> String {
+  private func text(_ format: (Value) -> String) -> String {
     switch content {
     case .command(let command): CommandText(roster: roster).print(command)
     case .refusal(let error, let command): error.sentence(in: roster, of: command)
     case .boot: "starts"
-    case .message(let payload): payload.text(value)
-    case .loss(let payload, let reason): "\(payload.text(value)) is lost: \(text(reason))"
+    case .message(let payload): payload.text(format)
+    case .loss(let payload, let reason): "\(payload.text(format)) is lost: \(text(reason))"
     case .damage(let name, let old, let new):
-      "\(CommandText(roster: roster).print(name)) is corrupted: \(old.text(value)) became \(new.text(value))"
+      "\(CommandText(roster: roster).print(name)) is corrupted: "
+        + "\(old.text(format)) became \(new.text(format))"
     case .timer(let name): "timer \(name)"
-    case .request(let words): text(words)
-    case .note(let note): note.text(in: roster, value)
-    case .retry(let asked, let waited, let next):
-      "no answer from \(roster.name(asked)) in \(value(.time(waited))): tries \(roster.name(next))"
-    case .violation(let promise): "guarantee violated: \(promise)"
-    case .outcome(let words, let status, let answer, let time):
-      "\(text(words)): " + outcome(status, answer ?? .none, time.map { value(.time($0)) } ?? "-", value)
+    case .request(let request): text(request)
+    case .note(let note): note.text(in: roster, format)
+    case .retry(let previous, let waited, let next):
+      "no answer from \(roster.name(previous)) in \(format(.time(waited))): tries \(roster.name(next))"
+    case .violation(let guarantee): "guarantee violated: \(guarantee)"
+    case .outcome(let request, let status, let response, let latency):
+      "\(text(request)): "
+        + outcome(status, response ?? .none, latency.map { format(.time($0)) } ?? "-", format)
     }
   }
 
-  private func text(_ words: [Word]) -> String { words.map(\.text).joined(separator: " ") }
+  private func text(_ request: [Word]) -> String { request.map(\.text).joined(separator: " ") }
 
   private func outcome(
-    _ status: Operation.Status, _ answer: Value, _ took: String, _ value: (Value) -> String
+    _ status: Operation.Status, _ response: Value, _ latencyText: String, _ format: (Value) -> String
   ) -> String {
-    let hasAnswer = answer != .none
+    let hasResponse = response != .none
     return switch status {
-    case .ok: "ok\(hasAnswer ? " \(value(answer))" : "") after \(took)"
-    case .timeout: "no answer in \(took), gives up"
-    default: "\(status.text)\(hasAnswer ? " (\(value(answer)))" : "") after \(took)"
+    case .ok: "ok\(hasResponse ? " \(format(response))" : "") after \(latencyText)"
+    case .timeout: "no answer in \(latencyText), gives up"
+    default: "\(status.text)\(hasResponse ? " (\(format(response)))" : "") after \(latencyText)"
     }
   }
 
-  /// Why the message of this record was lost, such as `a partition parts n2 and n1`; nil for other records.
+  /// Why the message was lost, such as `partition between n2 and n1`, or nil if this isn't a loss record.
   package var lossText: String? { loss.map(text) }
 
   private func text(_ reason: LossReason) -> String {
@@ -89,30 +92,30 @@ extension LossReason {
 }
 
 extension Payload {
-  /// The content of the message with rounded times.
+  /// The payload as text, with rounded durations.
   package var words: String { text(readable) }
 }
 
 extension Payload.Part {
-  /// The value with rounded times.
+  /// The value as text, with rounded durations.
   package var words: String {
     if case .bool(let flag) = value { flag ? "yes" : "no" } else { readable(value) }
   }
 }
 
 extension Note {
-  fileprivate func text(in roster: Roster, _ value: (Value) -> String) -> String {
+  fileprivate func text(in roster: Roster, _ format: (Value) -> String) -> String {
     parts.map { part in
       switch part {
       case .text(let text): text
       case .value(.node(let id)): roster.name(id)
-      case .value(let other): value(other)
+      case .value(let value): format(value)
       }
     }.joined()
   }
 }
 
-/// A value for a sentence. Times are rounded, but keep enough digits to be compared.
+/// Formats a value for use in a sentence. Durations are rounded, but keep enough digits to be compared.
 private func readable(_ value: Value) -> String {
   switch value {
   case .time(let time): precise(time)

@@ -1,101 +1,113 @@
 import Engine
 
-/// Tells what happened since it was last asked: a sentence for each event, a count where events only repeat
-/// what others said.
+/// Narrates a run incrementally, with one sentence per event. Repetitive events, such as heartbeats, can be
+/// collapsed into a count.
 package struct Narrator: Sendable {
-  /// An event without the labelled values of its message: what repeats itself has this in common.
+  /// An event without its message's labeled values. Events with the same signature may be repeats.
   private struct Form: Hashable, Sendable {
     let kind: TraceView.Kind
     let node: NodeID?
     let other: NodeID?
     let words: [String]
   }
-  /// The labelled values of the last event of a form; whether each was one more than before, and whether it
-  /// was so twice running at any time, as the round of a heartbeat is.
+
+  /// The labeled values of the latest event with a given signature. The three arrays are parallel.
   private struct Last: Sendable {
     var values: [Value]
+
+    /// Whether each value was exactly one more than in the previous event.
     var isOneMore: [Bool]
+
+    /// Whether each value has ever been incremented twice in a row, like a heartbeat's round number.
     var isCounter: [Bool]
   }
-  /// How many lines of the trace were told or passed over, and the last of them.
+
+  /// The number of trace records narrated or skipped so far.
   private var count = 0
+
+  /// The last of those records, used to detect a rewind or a switch to another run.
   private var last: TraceView?
+
   private var known: [Form: Last] = [:]
 
-  /// More sentences than this at once are cut in the middle.
+  /// The maximum number of sentences per call. Longer output is truncated in the middle.
   static let most = 80
 
   package init() {}
 
-  /// Whether the world is the one of the last time, some time later.
+  /// Returns whether `world` is the same run as in the previous call, at the same or a later moment.
   private func isContinued(in world: any World) -> Bool {
     guard world.traceCount >= count else { return false }
-    guard count > 0, let last else { return true }
-    return world.traceLine(count - 1) == last
+    guard count > 0, let expected = last else { return true }
+    return world.traceLine(count - 1) == expected
   }
 
-  /// Passes over what has happened so far.
+  /// Skips everything that has happened so far without narrating it.
   package mutating func skip(to world: any World) {
     if !isContinued(in: world) {
       count = 0
       last = nil
-      // Chatter stays known in every run; the rest is worth telling again.
+      // Remember periodic traffic, which is repetitive in any run. Everything else is worth narrating again.
       known = known.filter { $0.value.isCounter.contains(true) }
     }
     while count < world.traceCount { _ = take(world) }
   }
 
-  /// Takes the next line of the trace.
-  private mutating func take(_ world: any World) -> (line: TraceView, isNew: Bool) {
-    let line = world.traceLine(count)
-    last = line
+  /// Consumes the next trace record, and reports whether it deserves its own sentence.
+  private mutating func take(_ world: any World) -> (record: TraceView, isNew: Bool) {
+    let record = world.traceLine(count)
+    last = record
     count += 1
-    let isNew = compare(line)
-    return (line, isNew || Self.isNotable(line, in: world.roster))
+    let isNew = compare(record)
+    return (record, isNew || Self.isNotable(record, in: world.roster))
   }
 
-  /// Whether an event says something that the last one of its form did not. What is but a counter says
-  /// nothing.
-  private mutating func compare(_ line: TraceView) -> Bool {
-    let parts = line.payload?.parts ?? []
-    let words = line.payload.map { [$0.name] + parts.map { $0.label ?? $0.words } } ?? [line.text]
+  /// Records an event's values, and returns whether they differ from the previous event with the same
+  /// signature. Changes to counters are ignored.
+  private mutating func compare(_ record: TraceView) -> Bool {
+    let parts = record.payload?.parts ?? []
+    let words = record.payload.map { [$0.name] + parts.map { $0.label ?? $0.words } } ?? [record.text]
     let values = parts.filter { $0.label != nil }.map(\.value)
-    let form = Form(kind: line.kind, node: line.node, other: line.other, words: words)
-    guard let old = known[form], old.values.count == values.count else {
-      let no = values.map { _ in false }
-      known[form] = Last(values: values, isOneMore: no, isCounter: no)
+    let signature = Form(kind: record.kind, node: record.node, other: record.other, words: words)
+    guard let old = known[signature], old.values.count == values.count else {
+      let allFalse = values.map { _ in false }
+      known[signature] = Last(values: values, isOneMore: allFalse, isCounter: allFalse)
       return true
     }
     var new = old
     var isNew = false
     new.values = values
     for (index, value) in values.enumerated() {
-      let isOneMore =
-        if case (.int(let a), .int(let b)) = (old.values[index], value) { b == a + 1 } else { false }
-      new.isOneMore[index] = isOneMore
-      if isOneMore, old.isOneMore[index] { new.isCounter[index] = true }
+      var isIncrement = false
+      if case (.int(let previous), .int(let current)) = (old.values[index], value) {
+        isIncrement = current == previous + 1
+      }
+      new.isOneMore[index] = isIncrement
+      if isIncrement, old.isOneMore[index] { new.isCounter[index] = true }
       if value != old.values[index], !new.isCounter[index] { isNew = true }
     }
-    known[form] = new
+    known[signature] = new
     return isNew
   }
 
-  /// What is told also when it was said before: everything but the nodes' own chatter.
-  private static func isNotable(_ line: TraceView, in roster: Roster) -> Bool {
-    switch line.kind {
+  /// Returns whether an event is narrated even when it repeats. That's true of everything except routine
+  /// messages and timers among nodes.
+  private static func isNotable(_ record: TraceView, in roster: Roster) -> Bool {
+    switch record.kind {
     case .send, .receive, .lost, .timer:
-      let isClients = [line.node, line.other].contains { $0.map(roster.isClient) ?? false }
-      return isClients || line.message?.copy != nil
+      let involvesClient = [record.node, record.other].compactMap { $0 }.contains(where: roster.isClient)
+      return involvesClient || record.message?.copy != nil
     default: return true
     }
   }
 
-  /// The sentences since the last time; none when the world is another one or an earlier moment.
+  /// Returns sentences for the events since the previous call, or none if the run was rewound or replaced.
   ///
   /// - Parameters:
-  ///   - fog: the node whose knowledge is told, in place of everything.
-  ///   - folding: whether what repeats itself is only counted.
-  ///   - withoutCommand: whether the first line is a command that was just typed.
+  ///   - world: The run to narrate.
+  ///   - viewpoint: The node whose events to narrate, or nil for all events.
+  ///   - collapsingRepeats: Whether to summarize repetitive events as counts.
+  ///   - omittingCommand: Whether to leave out the first command, because the user just typed it.
   package mutating func tell(
     _ world: any World, fog: NodeID?, folding: Bool, withoutCommand: Bool
   ) -> [String] {
@@ -104,110 +116,115 @@ package struct Narrator: Sendable {
       return []
     }
     var sentences: [String] = []
-    var repeated = Repeated()
-    var sent: Sent?
-    var isTyped = withoutCommand
+    var repeats = Repeated()
+    var broadcast: Sent?
+    var shouldSkipCommand = withoutCommand
     while count < world.traceCount {
-      let (line, isNew) = take(world)
-      if isTyped, line.kind == .command {
-        isTyped = false
+      let (record, isNew) = take(world)
+      if shouldSkipCommand, record.kind == .command {
+        shouldSkipCommand = false
         continue
       }
-      if let fog, !line.event.isKnown(to: fog) { continue }
+      if let fog, !record.event.isKnown(to: fog) { continue }
       if folding, !isNew {
-        repeated.add(line)
+        repeats.add(record)
         continue
       }
-      sentences += repeated.taken
-      if sent?.takes(line) == true { sentences.removeLast() } else { sent = Sent(line) }
-      sentences.append(
-        sent.map { $0.sentence(in: world.roster) } ?? Self.sentence(line, in: world.roster))
+      sentences += repeats.flush()
+      if broadcast?.takes(record) == true {
+        sentences.removeLast()
+      } else {
+        broadcast = Sent(record)
+      }
+      sentences.append(broadcast?.sentence(in: world.roster) ?? Self.sentence(record, in: world.roster))
     }
-    sentences += repeated.taken
+    sentences += repeats.flush()
     return Self.cut(sentences)
   }
 
-  /// The latest events of a world, nothing left out.
+  /// Returns sentences for the last `limit` events visible from `viewpoint`, oldest first, including repeats.
   package static func latest(_ limit: Int, in world: any World, fog: NodeID?) -> [String] {
     var sentences: [String] = []
     var index = world.traceCount - 1
     while index >= 0, sentences.count < limit {
-      let line = world.traceLine(index)
-      if fog.map(line.event.isKnown) ?? true { sentences.append(sentence(line, in: world.roster)) }
+      let record = world.traceLine(index)
+      let isVisible = fog.map(record.event.isKnown) ?? true
+      if isVisible { sentences.append(sentence(record, in: world.roster)) }
       index -= 1
     }
     return sentences.reversed()
   }
 
-  fileprivate static func sentence(_ line: TraceView, in roster: Roster) -> String {
-    "At \(clock(line.time))s " + (line.kind == .command ? "command: \(line.text)." : line.sentence)
+  fileprivate static func sentence(_ record: TraceView, in roster: Roster) -> String {
+    "At \(clock(record.time))s " + (record.kind == .command ? "command: \(record.text)." : record.sentence)
   }
 
   private static func cut(_ sentences: [String]) -> [String] {
     guard sentences.count > most else { return sentences }
-    let left = sentences.count - most
-    return sentences.prefix(most / 2) + ["... \(left) more lines; events shows the latest"]
+    let omittedCount = sentences.count - most
+    return sentences.prefix(most / 2) + ["... \(omittedCount) more lines; events shows the latest"]
       + sentences.suffix(most / 2)
   }
 }
 
-/// The same message sent to several at once, which is one sentence.
+/// Consecutive sends of the same message to several receivers, which are narrated as one sentence.
 private struct Sent {
   private let first: TraceView
   private var others: [NodeID] = []
 
-  init?(_ line: TraceView) {
-    guard line.kind == .send else { return nil }
-    first = line
+  init?(_ record: TraceView) {
+    guard record.kind == .send else { return nil }
+    first = record
   }
 
-  /// Takes an event in if it is one more of the same.
-  mutating func takes(_ line: TraceView) -> Bool {
-    guard line.kind == .send, line.index == first.index + others.count + 1, line.time == first.time,
-      line.node == first.node, line.content == first.content, let other = line.other
+  /// Adds an event to the broadcast if it sends the same message to another receiver. Returns whether it did.
+  mutating func takes(_ record: TraceView) -> Bool {
+    guard record.kind == .send, record.index == first.index + others.count + 1, record.time == first.time,
+      record.node == first.node, record.content == first.content, let receiver = record.other
     else { return false }
-    others.append(other)
+    others.append(receiver)
     return true
   }
 
   func sentence(in roster: Roster) -> String {
-    guard !others.isEmpty, let node = first.node, let other = first.other else {
+    guard !others.isEmpty, let node = first.node, let receiver = first.other else {
       return Narrator.sentence(first, in: roster)
     }
-    let names = ([other] + others).map(roster.name).joined(separator: ", ")
+    let names = ([receiver] + others).map(roster.name).joined(separator: ", ")
     return "At \(clock(first.time))s \(roster.name(node)) sends to \(names): \(first.words)."
   }
 }
 
-/// Events that say what was said before, by what they are.
+/// Counts repetitive events by message kind, so they can be summarized in one line.
 private struct Repeated {
   private var counts: [(label: String, count: Int)] = []
 
-  /// What was only sent, or set off, is of no interest beside what has arrived.
-  mutating func add(_ line: TraceView) {
-    switch line.kind {
-    case .receive: Self.add(line.message?.kind ?? line.text, to: &counts)
-    case .lost: Self.add("lost \(line.message?.kind ?? line.text)", to: &counts)
+  /// Counts a received or lost message. Sends and timers are ignored, because arrivals are what matters.
+  mutating func add(_ record: TraceView) {
+    switch record.kind {
+    case .receive: increment(record.message?.kind ?? record.text)
+    case .lost: increment("lost \(record.message?.kind ?? record.text)")
     default: break
     }
   }
-  private static func add(_ label: String, to list: inout [(label: String, count: Int)]) {
-    if let index = list.firstIndex(where: { $0.label == label }) {
-      list[index].count += 1
+
+  private mutating func increment(_ label: String) {
+    if let index = counts.firstIndex(where: { $0.label == label }) {
+      counts[index].count += 1
     } else {
-      list.append((label, 1))
+      counts.append((label, 1))
     }
   }
 
-  /// `... 12 heartbeats, 4 lost heartbeats`; then it begins anew.
-  var taken: [String] {
-    mutating get {
-      let all = counts
-      counts = []
-      guard !all.isEmpty else { return [] }
-      return ["... " + all.map { "\($0.count) " + Self.plural($0.label, $0.count) }.joined(separator: ", ")]
-    }
+  /// Returns a summary such as `... 12 heartbeats, 4 lost heartbeats` and resets the counts. The result is
+  /// empty if nothing was counted.
+  mutating func flush() -> [String] {
+    guard !counts.isEmpty else { return [] }
+    let summary = counts.map { "\($0.count) " + Self.plural($0.label, $0.count) }.joined(separator: ", ")
+    counts = []
+    return ["... " + summary]
   }
+
   private static func plural(_ label: String, _ count: Int) -> String {
     if count == 1 { return label }
     return label.hasSuffix("y") ? label.dropLast() + "ies" : label + "s"

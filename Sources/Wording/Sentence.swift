@@ -1,7 +1,8 @@
 import Engine
 
-/// Sentences for the status line: what a command does, and the state of a node.
+/// Sentences for the status line that describe a command's effect or a node's state.
 package enum Sentence {
+  /// Describes the effect of a command that has just been applied to `world`.
   package static func of(_ command: Command, in world: any World) -> String {
     let roster = world.roster
     func name(_ id: NodeID) -> String { roster.name(id) }
@@ -34,8 +35,9 @@ package enum Sentence {
         return "The partition still blocks \(links == .all ? "some links" : text(links, roster)); P heals it."
       case .mend(let links, let kind):
         return "\(kind.map { "Every \($0)" } ?? "Everything") gets through \(text(links, roster)) again."
-      case .clog(let links, let length):
-        return "Messages on \(text(links, roster)) queue up for \(brief(length)). Press P to clear the clog."
+      case .clog(let links, let duration):
+        return
+          "Messages on \(text(links, roster)) queue up for \(brief(duration)). Press P to clear the clog."
       case .heal:
         return "The network is healed and all links are back to normal. Nodes are unchanged."
       case .link(let links, let change):
@@ -56,39 +58,45 @@ package enum Sentence {
   private static func partition(_ sides: [[NodeID]], _ roster: Roster) -> String {
     "Partition: " + sides.map { $0.map(roster.name).joined(separator: " ") }.joined(separator: " | ") + "."
   }
+
   private static func isPartitioned(_ links: LinkSet, in world: any World) -> Bool {
     switch links {
     case .one(let a, let b), .both(let a, let b): world.link(from: a, to: b).isParted
     case .all: !world.sides.isEmpty
     }
   }
+
   private static func corruption(_ name: MessageName, in world: any World) -> String {
-    let message = messageText(name, world.roster)
-    guard let flight = world.flights.first(where: { $0.name == name }) else {
-      return "\(message) will be corrupted in transit."
+    let subject = messageText(name, world.roster)
+    guard let message = world.flights.first(where: { $0.name == name }) else {
+      return "\(subject) will be corrupted in transit."
     }
-    return "\(message) is corrupted. It now says \(flight.payload.words)."
+    return "\(subject) is corrupted. It now says \(message.payload.words)."
   }
-  /// The changes of a link, such as `takes 1 s, loses 30%`.
+
+  /// Describes a link change as a predicate, such as `takes 1 s, loses 30%`.
   private static func text(_ change: LinkChange, plural: Bool) -> String {
-    let end = plural ? "" : "s"
+    let suffix = plural ? "" : "s"
     var parts: [String] = []
-    if let delay = change.delay { parts.append("take\(end) \(delay.words)") }
-    if let ppm = change.lossPPM { parts.append("lose\(end) \(percentText(ppm: ppm))") }
-    if let ppm = change.duplicatePPM { parts.append("duplicate\(end) \(percentText(ppm: ppm))") }
-    if let ppm = change.reorderPPM { parts.append("reorder\(end) \(percentText(ppm: ppm))") }
-    return parts.isEmpty ? "behave\(end) differently" : parts.joined(separator: ", ")
+    if let delay = change.delay { parts.append("take\(suffix) \(delay.words)") }
+    if let ppm = change.lossPPM { parts.append("lose\(suffix) \(percentText(ppm: ppm))") }
+    if let ppm = change.duplicatePPM { parts.append("duplicate\(suffix) \(percentText(ppm: ppm))") }
+    if let ppm = change.reorderPPM { parts.append("reorder\(suffix) \(percentText(ppm: ppm))") }
+    return parts.isEmpty ? "behave\(suffix) differently" : parts.joined(separator: ", ")
   }
+
   private static func text(_ links: LinkSet, _ roster: Roster) -> String {
     links == .all ? "all links" : CommandText(roster: roster).print(links)
   }
+
   private static func messageText(_ name: MessageName, _ roster: Roster) -> String {
     CommandText(roster: roster).print(name)
   }
 
+  /// Describes a node by its condition and its first four nonempty fields.
   package static func of(_ node: NodeView, in world: any World) -> String {
-    let known = node.inspection?.fields.filter { !["", "-"].contains(brief($0.value)) } ?? []
-    let fields = known.prefix(4).map { "\($0.name) \(brief($0.value))" }
+    let nonemptyFields = node.inspection?.fields.filter { !["", "-"].contains(brief($0.value)) } ?? []
+    let fields = nonemptyFields.prefix(4).map { "\($0.name) \(brief($0.value))" }
     let condition = node.condition == .up ? "" : " is \(node.condition.rawValue)"
     return "\(node.name)\(condition)" + (fields.isEmpty ? "." : ": " + fields.joined(separator: ", ") + ".")
   }

@@ -4,7 +4,7 @@ import Wording
 
 @testable import Engine
 
-/// An event of an endpoint with its stamps, and the events that came directly before it.
+/// An event with its logical timestamps and its immediate causal predecessors.
 private struct Stamped {
   let node: Int
   let lamport: Int
@@ -14,8 +14,10 @@ private struct Stamped {
 }
 
 @Suite struct CausalityTests {
-  /// Plays random traffic with faults, and takes the stamps of every event from the nodes' views: an endpoint
-  /// that handles one event has, after it, the vector of its last event.
+  /// Runs random traffic with faults and returns every event with its timestamps.
+  ///
+  /// The vector timestamps come from the node views: after each step, a node's vector clock is the timestamp
+  /// of its latest event.
   private func events(seed: UInt64) throws -> [Stamped] {
     var random = Random(seed: seed, stream: "causality")
     var world = try perform("link all uniform 1ms 30ms dup 10% loss 10%", until: "0ms", seed: seed)
@@ -40,7 +42,7 @@ private struct Stamped {
     return collector.events
   }
 
-  /// What the trace says about cause and effect, without any stamp.
+  /// Derives causal edges from the trace alone, independently of the timestamps under test.
   private struct Collector {
     var events: [Stamped] = []
     private var read: Int
@@ -52,63 +54,68 @@ private struct Stamped {
       read = world.traceCount
       start = world.nodes.map(\.vector)
     }
+
     mutating func collect(_ world: Simulation<Puppet>) {
-      let lines = (read..<world.traceCount).map(world.traceLine)
+      let records = (read..<world.traceCount).map(world.traceLine)
       read = world.traceCount
-      let isTimeout = { (line: TraceView) in line.node == NodeID(3) && line.kind == .note }
-      let real = lines.filter {
+      let isTimeout = { (record: TraceView) in record.node == NodeID(3) && record.kind == .note }
+      let clockEvents = records.filter {
         [.boot, .send, .receive, .timer, .serve].contains($0.kind) || isTimeout($0)
           || ($0.kind == .outcome && $0.text.contains("gives up"))
       }
-      for (index, line) in real.enumerated() {
-        guard let node = line.node?.index else { continue }
-        let later = real[(index + 1)...].count { $0.node?.index == node }
+      for (index, record) in clockEvents.enumerated() {
+        guard let node = record.node?.index else { continue }
+        let laterEventCount = clockEvents[(index + 1)...].count { $0.node?.index == node }
         var vector = world.nodes[node].vector
-        vector[node] -= later
+        vector[node] -= laterEventCount
         var causes = last[node].map { [$0] } ?? []
-        if line.kind == .receive, var name = line.message {
+        if record.kind == .receive, var name = record.message {
           name.copy = nil
           if let send = sends[name] { causes.append(send) }
         }
-        if line.kind == .send, let name = line.message { sends[name] = events.count }
+        if record.kind == .send, let name = record.message { sends[name] = events.count }
         last[node] = events.count
         events.append(
-          Stamped(node: node, lamport: line.lamport, vector: vector, causes: causes, line: line.index))
+          Stamped(node: node, lamport: record.lamport, vector: vector, causes: causes, line: record.index))
       }
     }
   }
 
   @Test(.long, arguments: 0..<(isSweep ? 12 : 3))
-  func oneEventIsACauseOfAnotherExactlyWhenItsVectorIsSmaller(seed: Int) throws {
+  func `one event happens before another exactly when its vector timestamp is smaller`(seed: Int) throws {
     let events = try events(seed: UInt64(seed))
     #expect(events.count > 100)
-    var before: [Set<Int>] = []
+    var causalPast: [Set<Int>] = []
     for event in events {
-      before.append(event.causes.reduce(into: Set(event.causes)) { $0.formUnion(before[$1]) })
+      causalPast.append(event.causes.reduce(into: Set(event.causes)) { $0.formUnion(causalPast[$1]) })
     }
     #expect(
-      events.indices.contains { index in before[index].contains { events[$0].node != events[index].node } })
+      events.indices.contains { index in causalPast[index].contains { events[$0].node != events[index].node }
+      })
     for (later, event) in events.enumerated() {
       for (earlier, other) in events.enumerated() where earlier != later {
         let isSmaller =
           zip(other.vector, event.vector).allSatisfy { $0 <= $1 } && other.vector != event.vector
-        let isCause = before[later].contains(earlier)
+        let isCause = causalPast[later].contains(earlier)
         #expect(isSmaller == isCause, "seed \(seed): trace lines \(other.line) and \(event.line)")
         if isCause { #expect(other.lamport < event.lamport, "seed \(seed): \(other.line), \(event.line)") }
       }
     }
   }
 
-  @Test func aHandlersCauseTicksOnceAndEachOfItsSendsOnceMore() throws {
+  @Test func `logical clocks tick once per handler call and once per send`() throws {
     let world = try perform("10ms op n1 send echo n2 1")
-    // n1 starts 1, serves 2, sends 3; n2 starts 1, receives 4, sends 5 and 6; n1 receives 6, n3 receives 7.
-    let stamps = (0..<world.traceCount).map(world.traceLine).filter { $0.time > .zero && $0.kind != .command }
-    #expect(stamps.filter { $0.kind != .outcome }.map(\.lamport) == [2, 3, 4, 5, 6, 6, 7])
+    // Lamport times: n1 starts (1), serves (2) and sends (3). n2 starts (1), receives (4) and sends twice (5,
+    // 6). Then n1 receives (6) and n3 receives (7).
+    let records = (0..<world.traceCount).map(world.traceLine).filter {
+      $0.time > .zero && $0.kind != .command
+    }
+    #expect(records.filter { $0.kind != .outcome }.map(\.lamport) == [2, 3, 4, 5, 6, 6, 7])
     #expect(world.nodes.prefix(3).map(\.vector) == [[4, 3, 0, 0], [3, 4, 0, 0], [3, 4, 2, 0]])
     #expect(world.nodes.map(\.lamport) == [6, 6, 7, 0])
   }
 
-  @Test func countersRunOnAfterARestart() throws {
+  @Test func `logical clocks keep counting after a restart`() throws {
     let world = try perform("10ms op n1 draw\n20ms crash n1 wipe\n30ms restart n1")
     #expect(world.nodes[0].vector[0] == 3 && world.nodes[0].lamport == 3)
   }

@@ -1,7 +1,7 @@
 import Engine
 import Wording
 
-/// A made-up system and run for tests of text.
+/// A made-up roster and schema for testing the command parser.
 enum Example {
   static let roster = Roster(
     nodes: ["n1", "n2", "n3", "s", "b"],
@@ -38,7 +38,7 @@ enum Example {
   static let checked = CommandText(roster: roster, schema: schema)
 }
 
-/// Random commands in the form in which the parser gives them.
+/// Generates random commands in the canonical form that the parser produces.
 struct CommandGenerator {
   var random: Random
   let roster = Example.roster
@@ -50,31 +50,38 @@ struct CommandGenerator {
   mutating func maybe<T>(_ make: (inout CommandGenerator) -> T) -> T? { below(2) == 0 ? nil : make(&self) }
   mutating func node() -> NodeID { NodeID(below(roster.count)) }
   mutating func ppm() -> Int { pick([0, 1, 100, 10_000, 999_999, 1_000_000, below(1_000_001)]) }
+
   mutating func microseconds() -> Int64 {
     let units: [Int64] = [1, 1_000, 1_000_000, 60_000_000, 3_600_000_000, 86_400_000_000]
     return min(Int64(below(1_000)) * pick(units), Duration.longest.inMicroseconds)
   }
+
   mutating func duration() -> Duration { .microseconds(microseconds()) }
+
   mutating func word() -> String {
     let letters = Array("abcdefghijklmnopqrstuvwxyzABCXYZ")
-    let more = letters + Array("0123456789_")
-    return String(pick(letters)) + String((0..<below(10)).map { _ in pick(more) })
+    let nameCharacters = letters + Array("0123456789_")
+    return String(pick(letters)) + String((0..<below(10)).map { _ in pick(nameCharacters) })
   }
+
   mutating func freeText() -> String {
     let characters: [Character] = ["a", "b", " ", "\"", "\\", "#", "|", "ü", "日", "e\u{301}", "1", ">"]
     return String((0..<below(12)).map { _ in pick(characters) })
   }
+
   mutating func link() -> LinkSet {
     let a = node()
     var b = node()
     while b == a { b = node() }
     return pick([.all, .one(from: a, to: b), .both(a, b)])
   }
+
   mutating func message() -> MessageName {
     MessageName(
       from: node(), to: node(), kind: word(), number: 1 + below(1_000_000_000),
       copy: maybe { 1 + $0.below(100) })
   }
+
   mutating func partition() -> Fault {
     var sides = Array(repeating: [NodeID](), count: 2 + below(3))
     for id in roster.ids {
@@ -83,6 +90,7 @@ struct CommandGenerator {
     for side in sides.indices where sides[side].isEmpty { sides[side].append(node()) }
     return .partition(sides)
   }
+
   mutating func delay() -> Delay {
     let a = microseconds()
     let b = microseconds()
@@ -93,6 +101,7 @@ struct CommandGenerator {
       .logNormal(median: a, sigmaPPM: sigma), .pareto(minimum: a, alphaPPM: alpha),
     ])
   }
+
   mutating func linkChange() -> LinkChange {
     var change = LinkChange(
       delay: maybe { $0.delay() }, lossPPM: maybe { $0.ppm() }, duplicatePPM: maybe { $0.ppm() },
@@ -100,18 +109,20 @@ struct CommandGenerator {
     if change == LinkChange() { change.lossPPM = ppm() }
     return change
   }
+
   mutating func value() -> Value {
-    let whole = below(2_000_000) - 1_000_000
+    let integer = below(2_000_000) - 1_000_000
     switch below(7) {
     case 0: return .bool(below(2) == 0)
-    case 1: return .int(whole * pick([1, 1_000, 1_000_000_000]))
-    case 2: return .number(Double(whole) / pick([1, 2, 3, 1e6, 1e15, 7e11]))
+    case 1: return .int(integer * pick([1, 1_000, 1_000_000_000]))
+    case 2: return .number(Double(integer) / pick([1, 2, 3, 1e6, 1e15, 7e11]))
     case 3: return .time(duration())
     case 4: return .percent(ppm: ppm())
     case 5: return .text(freeText())
     default: return .text(pick(["on", "off", word(), "\(word())-\(word())"]))
     }
   }
+
   mutating func request() -> [Word] {
     [Word(word())]
       + (0..<below(4)).map { _ in
@@ -120,6 +131,7 @@ struct CommandGenerator {
         ])
       }
   }
+
   mutating func clock() -> Fault {
     let jump = maybe { $0.pick([1, -1]) * $0.microseconds() }.map { Duration.microseconds($0) }
     let drift = jump == nil ? below(1_800_001) - 900_000 : maybe { $0.below(201) - 100 }

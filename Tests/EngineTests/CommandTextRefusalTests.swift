@@ -3,6 +3,7 @@ import Testing
 @testable import Engine
 
 @Suite struct CommandTextRefusalTests {
+  /// Returns the diagnostic for `line`, parsed as if it started at line 7, column 3.
   private func refusal(_ line: String, _ text: CommandText = Example.text) -> String {
     do throws(Diagnostic) {
       return "read as \(text.print(try text.parse(line, at: 7, column: 3)))"
@@ -128,7 +129,7 @@ import Testing
     ("fire n2", "7:10: expected a timer, found the end of the line"),
   ]
 
-  @Test(arguments: golden) func everyRefusalSaysWhereWhatStoodThereAndWhatWasExpected(
+  @Test(arguments: golden) func `a diagnostic gives the location, what was expected and what was found`(
     line: String, message: String
   ) {
     #expect(refusal(line) == message)
@@ -170,18 +171,18 @@ import Testing
       "7:18: expected a kind of message (heartbeat, vote, write, promote, read, buy, reply), "
         + "found \"vot\"; did you mean \"vote\"?"
     ),
-  ]) func aSchemaRefusesWhatTheSystemDoesNotKnow(line: String, message: String) {
+  ]) func `a schema rejects names and values that the system doesn't define`(line: String, message: String) {
     #expect(refusal(line, Example.checked) == message)
   }
 
-  @Test func optionalAndRepeatedArgumentsAreCounted() throws {
+  @Test func `argument counts allow for optional and repeated arguments`() throws {
     for line in ["op west read x", "op west read x strong", "op west buy a", "op west buy a b c"] {
       #expect(Example.checked.print(try Example.checked.parse(line)) == line)
     }
     #expect(refusal("op west buy", Example.checked).hasSuffix("expected buy SEAT..., found no argument"))
   }
 
-  @Test func anUnknownCommandNamesThoseThereAre() {
+  @Test func `the diagnostic for an unknown command lists the valid ones`() {
     let message = refusal("smash n1>n2 for 3s")
     #expect(message.hasPrefix("7:3: expected a command (crash, restart, freeze, thaw, slow, partition, "))
     #expect(message.hasSuffix("found \"smash\""))
@@ -190,7 +191,7 @@ import Testing
     #expect(refusal("").hasSuffix("found the end of the line"))
   }
 
-  @Test func hugeLinesAndNumbersAreRefusedAtOnce() {
+  @Test func `oversized lines and numbers are rejected`() {
     let digits = String(repeating: "9", count: 10_000)
     #expect(refusal("set x \(digits)").contains("is too large; a number is at most 1000000000000000"))
     #expect(refusal("set x 0.\(digits)").contains("is too precise"))
@@ -213,7 +214,7 @@ import Testing
     #expect(refusal("op west w " + String(repeating: "x", count: 1_001)).contains("at most 1000 characters"))
   }
 
-  @Test func nothingThatATerminalObeysLeaksIntoAMessage() {
+  @Test func `control characters never leak into a diagnostic`() {
     #expect(quotedForMessage("a\u{1B}[2J\u{9B}\u{2066}\u{FEFF}") == "\"a?[2J???\"")
     #expect(didYouMean(String(repeating: "a", count: 300), among: ["crash"]) == "")
   }

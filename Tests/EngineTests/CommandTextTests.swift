@@ -12,7 +12,7 @@ import Wording
   let b = NodeID(4)
   let west = NodeID(5)
 
-  /// The lines of `commands.md`, section 2, each as it prints.
+  /// An example of every command, in canonical form.
   static let lines = [
     "crash n2", "crash n2 wipe", "crash n2 unsynced", "crash n2 torn", "restart n2", "freeze n2",
     "freeze n2 for 3s", "thaw n2", "slow n2 10",
@@ -30,13 +30,15 @@ import Wording
     "set fsync off", "set load 0.5", "set first n2",
   ]
 
-  @Test(arguments: lines) func everyLineOfTheGrammarPrintsAsItIsRead(line: String) throws {
+  @Test(arguments: lines) func `every form of command round-trips through the parser and printer`(
+    line: String
+  ) throws {
     for text in [Example.text, Example.checked] {
       #expect(text.print(try text.parse(line)) == line)
     }
   }
 
-  @Test func linesMeanWhatTheGrammarSays() throws {
+  @Test func `lines parse to the expected commands`() throws {
     let text = Example.text
     #expect(try text.parse("crash n2 wipe") == .fault(.crash(n2, .wipe)))
     #expect(try text.parse("freeze n2 for 3s") == .fault(.freeze(n2, for: .seconds(3))))
@@ -69,7 +71,7 @@ import Wording
     #expect(text.print(name) == "s>c reply#1 copy 2")
   }
 
-  @Test func valuesAreOfTheTypeThatTheirFormSays() throws {
+  @Test func `a value's type is inferred from its syntax`() throws {
     let cases: [(String, Value)] = [
       ("on", .bool(true)), ("off", .bool(false)), ("12", .int(12)), ("-12", .int(-12)), ("0.5", .number(0.5)),
       ("2.0", .number(2)), ("1/4", .number(0.25)), ("200ms", .time(.milliseconds(200))),
@@ -85,36 +87,36 @@ import Wording
     #expect(Example.text.print(.set(parameter: "x", to: .number(1e15))) == "set x 1000000000000000.0")
   }
 
-  @Test func timesPrintInTheLargestUnitThatLeavesAnInteger() throws {
+  @Test func `durations print in the largest unit that gives an integer`() throws {
     let cases = [
       ("1000ms", "1s"), ("1500ms", "1500ms"), ("0.001ms", "1us"), ("60s", "1m"), ("90m", "90m"),
       ("48h", "2d"),
       ("0ms", "0s"), ("0.5000000s", "500ms"),
     ]
-    for (source, printed) in cases {
+    for (source, expected) in cases {
       #expect(
-        Example.text.print(try Example.text.parse("freeze n1 for \(source)")) == "freeze n1 for \(printed)")
+        Example.text.print(try Example.text.parse("freeze n1 for \(source)")) == "freeze n1 for \(expected)")
     }
   }
 
-  @Test func clientsGoWithTheNodeTheyAreNearUnlessNamed() throws {
+  @Test func `an unlisted client joins the side of its nearest node`() throws {
     let cases = [
       ("partition n1 | rest", "partition n1 west | n2 n3 s b east c"),
       ("partition eu n1 | R1 rest", "partition n1 n2 west east | s n3 b c"),
       ("partition n1 n3 | n2 n3 | rest", "partition n1 n3 west | n2 n3 east | s b c"),
       ("partition n1 n2 | n1 rest|west", "partition n1 n2 east | n1 n3 s b c | west"),
     ]
-    for (source, printed) in cases {
-      #expect(Example.text.print(try Example.text.parse(source)) == printed)
+    for (source, expected) in cases {
+      #expect(Example.text.print(try Example.text.parse(source)) == expected)
     }
   }
 
-  @Test func aMessagesNumberIsReadBehindItsSignAndAsItWasWrittenAtFirst() throws {
-    for (old, new) in [
+  @Test func `a message number parses with a number sign or in the legacy form`() throws {
+    for (legacyForm, currentForm) in [
       ("drop s>c reply 1", "drop s>c reply#1"), ("hold s>c reply 2 copy 1", "hold s>c reply#2 copy 1"),
     ] {
-      #expect(try Example.text.parse(old) == Example.text.parse(new))
-      #expect(Example.text.print(try Example.text.parse(old)) == new)
+      #expect(try Example.text.parse(legacyForm) == Example.text.parse(currentForm))
+      #expect(Example.text.print(try Example.text.parse(legacyForm)) == currentForm)
     }
     #expect(try Example.text.parse("drop s>c reply#1 # the first") == Example.text.parse("drop s>c reply#1"))
     #expect(try Example.text.parse("heal#at once") == .fault(.heal))
@@ -123,20 +125,20 @@ import Wording
     #expect(throws: Diagnostic.self) { try Example.text.parse("drop s>c #1") }
   }
 
-  @Test func aGroupStandsForEachOfItsNodes() throws {
-    func all(_ line: String) throws -> [String] { try Example.text.parseAll(line).map(Example.text.print) }
-    #expect(try all("crash eu") == ["crash n1", "crash n2"])
-    #expect(try all("crash R1") == ["crash s"])
+  @Test func `a group expands to each of its nodes`() throws {
+    func expand(_ line: String) throws -> [String] { try Example.text.parseAll(line).map(Example.text.print) }
+    #expect(try expand("crash eu") == ["crash n1", "crash n2"])
+    #expect(try expand("crash R1") == ["crash s"])
     #expect(try Example.text.parse("crash R1") == .fault(.crash(s, .plain)))
-    #expect(try all("link eu-R1 80ms") == ["link n1-s 80ms", "link n2-s 80ms"])
-    #expect(try all("cut eu-eu") == ["cut n1-n2"])
-    #expect(try all("clog eu>R1 for 1s") == ["clog n1>s for 1s", "clog n2>s for 1s"])
-    #expect(try all("restore eu>R1 kind vote") == ["restore n1>s kind vote", "restore n2>s kind vote"])
-    #expect(try all("deliver eu>R1 vote#2") == ["deliver n1>s vote#2", "deliver n2>s vote#2"])
-    #expect(try all("cut eu>eu") == ["cut n1>n2", "cut n2>n1"])
+    #expect(try expand("link eu-R1 80ms") == ["link n1-s 80ms", "link n2-s 80ms"])
+    #expect(try expand("cut eu-eu") == ["cut n1-n2"])
+    #expect(try expand("clog eu>R1 for 1s") == ["clog n1>s for 1s", "clog n2>s for 1s"])
+    #expect(try expand("restore eu>R1 kind vote") == ["restore n1>s kind vote", "restore n2>s kind vote"])
+    #expect(try expand("deliver eu>R1 vote#2") == ["deliver n1>s vote#2", "deliver n2>s vote#2"])
+    #expect(try expand("cut eu>eu") == ["cut n1>n2", "cut n2>n1"])
   }
 
-  @Test func positionsAreReadAndPrinted() throws {
+  @Test func `positions parse and print`() throws {
     #expect(try Position(parsing: "4s") == Position(Instant(microseconds: 4_000_000)))
     #expect(try Position(parsing: "at 4s/2") == Position(Instant(microseconds: 4_000_000), events: 2))
     #expect(try Position(parsing: "1/2s/3") == Position(Instant(microseconds: 500_000), events: 3))
@@ -147,38 +149,38 @@ import Wording
     #expect(throws: Diagnostic.self) { try Position(parsing: "4s/99999999999999999999") }
   }
 
-  @Test func fiveThousandRandomCommandsReadBackAsTheyWere() throws {
+  @Test func `random commands round-trip through the printer and parser`() throws {
     var generator = CommandGenerator(seed: 1)
     for _ in 0..<5_000 {
       let command = generator.command()
       let line = Example.text.print(command)
-      let back = try Example.text.parse(line)
-      guard back == command else {
-        Issue.record("\(line) was read as \(back)")
+      let parsedCommand = try Example.text.parse(line)
+      guard parsedCommand == command else {
+        Issue.record("\(line) was read as \(parsedCommand)")
         return
       }
     }
   }
 
-  @Test(.long) func fiveThousandDamagedLinesAreReadOrRefusedWithAPlaceAndAMessage() {
+  @Test(.long) func `a randomly mutated line either parses or produces a valid diagnostic`() {
     var generator = CommandGenerator(seed: 2)
     let noise = Array("09.%/|\"\\#><-+ \t_azmsud\u{1B}ü\u{202E}ppm")
     for _ in 0..<5_000 {
       var line = Array(Example.text.print(generator.command()))
       for _ in 0...generator.below(4) {
-        let place = generator.below(line.count + 1)
+        let index = generator.below(line.count + 1)
         switch generator.below(3) {
-        case 0: line.insert(generator.pick(noise), at: place)
-        case 1 where place < line.count: line.remove(at: place)
-        case 2 where place < line.count: line[place] = generator.pick(noise)
-        default: line.removeSubrange(place...)
+        case 0: line.insert(generator.pick(noise), at: index)
+        case 1 where index < line.count: line.remove(at: index)
+        case 2 where index < line.count: line[index] = generator.pick(noise)
+        default: line.removeSubrange(index...)
         }
       }
       for text in [Example.text, Example.checked] {
         do throws(Diagnostic) {
           for command in try text.parseAll(String(line)) {
-            let printed = text.print(command)
-            #expect((try? text.parse(printed)) == command, "\(printed)")
+            let printedLine = text.print(command)
+            #expect((try? text.parse(printedLine)) == command, "\(printedLine)")
           }
         } catch {
           #expect(error.line == 1 && error.column >= 1 && error.column <= line.count + 1)

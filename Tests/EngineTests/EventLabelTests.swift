@@ -3,7 +3,7 @@ import Testing
 @testable import Engine
 
 @Suite struct EventLabelTests {
-  @Test func `every counted event has a name, and the name finds it again`() throws {
+  @Test func `every event that ticks a logical clock has a name and can be looked up by it`() throws {
     let roster = Roster(nodes: ["source", "station"])
     var world: any World = Simulation(Station(), setup: Setup(seed: 5, roster: roster))
     for _ in 0..<40 { _ = world.step() }
@@ -22,12 +22,12 @@ import Testing
     }
     #expect(counts.count == 2 && world.event(EventName("source", 999)) == nil)
     for (id, count) in counts {
-      #expect(world.nodes[id.index].vector[id.index] == count, "its own entry of the vector clock")
+      #expect(world.nodes[id.index].vector[id.index] == count, "a node's own vector entry counts its events")
     }
   }
 
   @Test(arguments: ["n1 3 n2 5 before", "c 1 n2 700 concurrent", "a 1 a 2 after"])
-  func `a label reads back what it prints`(_ text: String) throws {
+  func `a label round-trips through its text form`(_ text: String) throws {
     var reader = try TokenReader(text)
     let label = try EventLabel(&reader)
     #expect(reader.isAtEnd && label.text == text)

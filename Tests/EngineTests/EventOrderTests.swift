@@ -5,7 +5,9 @@ import Wording
 @testable import Engine
 
 @Suite struct EventOrderTests {
-  @Test(.long, arguments: 0..<20) func theQueueGivesEventsInTheOrderOfTimeThenOfScheduling(seed: Int) {
+  @Test(.long, arguments: 0..<20) func `the queue pops events by time, breaking ties in scheduling order`(
+    seed: Int
+  ) {
     var random = Random(seed: UInt64(seed), stream: "queue")
     var queue = EventQueue()
     var model: [Scheduled] = []
@@ -17,17 +19,17 @@ import Wording
         queue.push(item)
         model.append(item)
       } else {
-        let least = model.indices.min { a, b in
+        let earliestIndex = model.indices.min { a, b in
           (model[a].time, model[a].order) < (model[b].time, model[b].order)
         }
-        let expected = least.map { model.remove(at: $0) }
+        let expected = earliestIndex.map { model.remove(at: $0) }
         #expect(queue.first?.order == expected?.order)
         #expect(queue.pop()?.order == expected?.order)
       }
     }
   }
 
-  @Test func whatFallsOnOneInstantHappensInTheOrderInWhichItWasScheduled() throws {
+  @Test func `simultaneous events run in the order they were scheduled`() throws {
     let world = try perform(
       """
       5ms op n3 send a n2 1
@@ -39,29 +41,29 @@ import Wording
     #expect(world.log("n2") == ["a1@15ms", "a2@15ms", "b3@15ms", "tick@15ms", "b4@15ms"])
   }
 
-  @Test func nodesStartInTheirOrderBeforeAnythingElse() throws {
+  @Test func `nodes start in roster order before any other event`() throws {
     let world = try perform("op n3 send a n1 1\nlink all 0ms", until: "0s")
     let boots = world.lines(.boot).map { world.roster.name($0.node ?? NodeID(9)) }
     #expect(boots == ["n1", "n2", "n3"])
     let first = try #require(world.lines(.serve).first)
-    #expect(first.index > (world.lines(.boot).last?.index ?? .max), "a request waits for the start")
+    #expect(first.index > (world.lines(.boot).last?.index ?? .max), "requests wait for nodes to start")
     #expect(world.eventsAtNow == world.eventCount)
   }
 
-  @Test func timePassesToTheEndEvenWhereNothingHappens() throws {
+  @Test func `time advances to the end of a run even if there are no events`() throws {
     var world = try perform("", until: "3s")
     #expect(world.now == Instant.zero + .seconds(3) && world.eventsAtNow == 0)
     #expect(!world.step() && world.nextEventTime == nil)
   }
 
-  @Test func aCopyIsASnapshotThatGoesItsOwnWay() throws {
+  @Test func `a copy of a world is an independent snapshot`() throws {
     var world = try perform("5ms op n1 send a n2 1", until: "5ms")
     let snapshot = world
-    let before = world.digest
+    let originalDigest = world.digest
     world.run(until: Instant.zero + .seconds(1))
-    #expect(snapshot.digest == before && world.digest != before)
-    var again = snapshot
-    again.run(until: Instant.zero + .seconds(1))
-    #expect(again.digest == world.digest)
+    #expect(snapshot.digest == originalDigest && world.digest != originalDigest)
+    var secondRun = snapshot
+    secondRun.run(until: Instant.zero + .seconds(1))
+    #expect(secondRun.digest == world.digest)
   }
 }

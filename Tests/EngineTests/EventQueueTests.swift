@@ -4,18 +4,20 @@ import Sampling
 @testable import Engine
 
 @Suite struct EventQueueTests {
-  /// Delays that stay in the same day, cross into others, lie at the calendar's edge, and far beyond it.
+  /// Delays that stay in one calendar bucket, cross into others, reach the calendar's horizon, and go far
+  /// past it.
   private static let delays: [Int64] = [0, 1, 63, 64, 5_000, 200_000, 262_143, 262_144, 300_000, 9_000_000]
 
-  @Test(.long, arguments: 0..<20) func eventsComeInTheOrderOfTimeAndThenOfScheduling(_ seed: UInt64) {
+  @Test(.long, arguments: 0..<20)
+  func `events pop in order of time and scheduling, however far ahead they are`(_ seed: UInt64) {
     var random = Random(seed: seed, stream: "queue")
     var queue = EventQueue()
     var expected: [(time: Int64, order: UInt64)] = []
     var now: Int64 = 0
     var order: UInt64 = 0
     for _ in 0..<5_000 {
-      // Some seeds keep few events, some many.
-      if expected.count < 1 || random.below(Int64(expected.count + 8)) < 8 * Int64(1 + seed % 4) {
+      // The seed determines how full the queue tends to be.
+      if expected.isEmpty || random.below(Int64(expected.count + 8)) < 8 * Int64(1 + seed % 4) {
         let delay = Self.delays[Int(random.below(Int64(Self.delays.count)))]
         order += 1
         let time = now + (delay == 0 ? 0 : random.below(delay + 1))
@@ -25,19 +27,19 @@ import Sampling
         expected.sort { ($0.time, $0.order) < ($1.time, $1.order) }
         let next = expected.removeFirst()
         #expect(queue.first?.order == next.order)
-        let taken = queue.pop()
-        #expect(taken?.time == next.time && taken?.order == next.order && taken?.index == UInt32(next.order))
+        let event = queue.pop()
+        #expect(event?.time == next.time && event?.order == next.order && event?.index == UInt32(next.order))
         now = next.time
       }
     }
-    while let taken = queue.pop() {
+    while let event = queue.pop() {
       expected.sort { ($0.time, $0.order) < ($1.time, $1.order) }
-      #expect(taken.order == expected.removeFirst().order)
+      #expect(event.order == expected.removeFirst().order)
     }
     #expect(expected.isEmpty && queue.first == nil)
   }
 
-  @Test func aCopyGoesItsOwnWay() {
+  @Test func `a copy of the queue is independent of the original`() {
     var queue = EventQueue()
     for number in 1...10 {
       queue.push(Scheduled(time: Int64(number * 100), order: UInt64(number), index: 0, kind: .start))

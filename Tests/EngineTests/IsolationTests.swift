@@ -32,12 +32,12 @@ import Testing
       var commands = CommandGenerator(seed: seed)
       var world = try world(after: [])
       try world.apply(.fault(commands.partition()), by: .script)
-      let before = world
+      let original = world
       let target = commands.pick(nodes)
       try world.apply(.fault(.isolate([target])), by: .script)
       for a in nodes {
         for b in nodes where a != b {
-          let isParted = a == target || b == target || before.link(from: a, to: b).isParted
+          let isParted = a == target || b == target || original.link(from: a, to: b).isParted
           #expect(world.link(from: a, to: b).isParted == isParted, "seed \(seed)")
         }
       }

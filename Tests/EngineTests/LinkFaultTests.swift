@@ -4,7 +4,7 @@ import Wording
 @testable import Engine
 
 @Suite struct LinkFaultTests {
-  @Test func aPartitionStopsEveryMessageBetweenItsSidesBothWays() throws {
+  @Test func `a partition blocks messages between its sides in both directions`() throws {
     let world = try perform(
       """
       5ms partition n1 | n2 n3
@@ -19,13 +19,13 @@ import Wording
     #expect(world.log("n3") == ["a3@40ms"])
   }
 
-  @Test func aPartitionStopsWhatIsUnderWayWhenItArrives() throws {
+  @Test func `a partition drops an in-flight message when it arrives`() throws {
     let world = try perform("10ms op n1 send a n2 1\n15ms partition n1 | n2 n3")
     #expect(world.losses == ["n1>n2 a#1: partition between n1 and n2"])
     #expect(world.lines(.lost).first?.time == Instant.zero + .milliseconds(20))
   }
 
-  @Test func aNodeOnTwoSidesHearsBoth() throws {
+  @Test func `a node on two sides of a partition can talk to both`() throws {
     let world = try perform(
       """
       5ms partition n1 n2 | n2 n3
@@ -38,36 +38,36 @@ import Wording
     #expect(world.log("n3") == ["b3@20ms"] && world.losses.count == 1)
   }
 
-  @Test func aClientThatIsNotNamedGoesWithTheNodeItIsNear() throws {
-    let unnamed = try perform("5ms partition n1 | n2 n3\n10ms op c get")
-    #expect(unnamed.history[0].status == .ok)
-    let named = try perform("5ms partition n1 | n2 n3 c\n10ms op c get")
-    #expect(named.losses == ["c>n1 get#1: partition between c and n1"])
-    #expect(named.history[0].status == .ok && named.history[0].node == NodeID(1))
+  @Test func `an unlisted client stays with its nearest node`() throws {
+    let unlistedRun = try perform("5ms partition n1 | n2 n3\n10ms op c get")
+    #expect(unlistedRun.history[0].status == .ok)
+    let listedRun = try perform("5ms partition n1 | n2 n3 c\n10ms op c get")
+    #expect(listedRun.losses == ["c>n1 get#1: partition between c and n1"])
+    #expect(listedRun.history[0].status == .ok && listedRun.history[0].node == NodeID(1))
   }
 
-  @Test func aPartitionMadeByAProgramIsTheSameAsTheOneReadFromItsText() throws {
-    var made = try perform("", until: "5ms")
-    let text = made.text
+  @Test func `a partition built in code is equivalent to one parsed from text`() throws {
+    var codeRun = try perform("", until: "5ms")
+    let text = codeRun.text
     let command = Command.fault(.partition([[NodeID(0)], [NodeID(1), NodeID(2)]]))
-    var read = made
-    try made.apply(command, by: .learner)
-    try read.apply(try text.parse(text.print(command)), by: .learner)
-    #expect(made.digest == read.digest && made.sides == read.sides)
+    var textRun = codeRun
+    try codeRun.apply(command, by: .learner)
+    try textRun.apply(try text.parse(text.print(command)), by: .learner)
+    #expect(codeRun.digest == textRun.digest && codeRun.sides == textRun.sides)
   }
 
-  @Test func aPartitionTakesThePlaceOfTheOneBefore() throws {
+  @Test func `a new partition replaces the previous one`() throws {
     let world = try perform("5ms partition n1 | n2 n3\n6ms partition n1 n2 | n3\n10ms op n1 send a n2 1")
     #expect(world.losses == [] && world.log("n2") == ["a1@20ms"])
     #expect(world.sides.count == 2)
   }
 
-  @Test func isolatingANodeLeavesItAlone() throws {
+  @Test func `isolating a node disconnects only that node`() throws {
     let world = try perform("5ms isolate n3\n10ms op n3 send a n2 1\n10ms op n1 send a n2 2")
     #expect(world.log("n2") == ["a2@20ms"] && world.losses.count == 1)
   }
 
-  @Test func aCutOfOneDirectionLeavesTheOtherAndMendingEndsIt() throws {
+  @Test func `a one-way cut leaves the other direction open, and restore undoes it`() throws {
     let world = try perform(
       """
       5ms cut n1>n2
@@ -80,14 +80,14 @@ import Wording
     #expect(world.log("n1") == ["a2@20ms"] && world.log("n2") == ["a3@50ms"])
   }
 
-  @Test func aCutStopsWhatIsUnderWayAndOneMendedInTimeDoesNot() throws {
-    let cut = try perform("10ms op n1 send a n2 1\n15ms cut n1-n2")
-    #expect(cut.losses == ["n1>n2 a#1: the link n1>n2 is cut"])
-    let mended = try perform("10ms op n1 send a n2 1\n15ms cut n1-n2\n16ms restore n1-n2")
-    #expect(mended.losses == [] && mended.log("n2") == ["a1@20ms"])
+  @Test func `a cut drops an in-flight message unless it's restored before arrival`() throws {
+    let cutRun = try perform("10ms op n1 send a n2 1\n15ms cut n1-n2")
+    #expect(cutRun.losses == ["n1>n2 a#1: the link n1>n2 is cut"])
+    let restoreRun = try perform("10ms op n1 send a n2 1\n15ms cut n1-n2\n16ms restore n1-n2")
+    #expect(restoreRun.losses == [] && restoreRun.log("n2") == ["a1@20ms"])
   }
 
-  @Test func aCutOfAKindStopsThatKindAloneAtSendingAndAtArrival() throws {
+  @Test func `cutting one message kind blocks only that kind, both on send and on arrival`() throws {
     let world = try perform(
       """
       5ms op n1 send b n2 0
@@ -105,31 +105,33 @@ import Wording
     #expect(link.cutKinds == ["a"] && !link.isCut)
   }
 
-  @Test func mendingAKindLeavesOtherCutsAndMendingTheLinkOrHealingEndsAll() throws {
+  @Test func `restoring one kind leaves other cuts, while restoring the link or healing removes them all`()
+    throws
+  {
     let script = "5ms cut n1-n2 kind a\n6ms cut n1>n2 kind b\n"
     let sends = "\n20ms op n1 send a n2 1\n20ms op n1 send b n2 2"
     #expect(try perform(script + "10ms restore n1>n2 kind a" + sends).log("n2") == ["a1@30ms"])
     #expect(try perform(script + "10ms restore n1>n2" + sends).log("n2") == ["a1@30ms", "b2@30ms"])
     #expect(try perform(script + "10ms heal" + sends).log("n2") == ["a1@30ms", "b2@30ms"])
-    let whole = try perform("5ms cut n1>n2\n6ms restore n1>n2 kind a" + sends)
-    #expect(whole.log("n2") == [] && whole.losses.count == 2, "the link itself is still cut")
+    let fullCutRun = try perform("5ms cut n1>n2\n6ms restore n1>n2 kind a" + sends)
+    #expect(fullCutRun.log("n2") == [] && fullCutRun.losses.count == 2, "the link itself is still cut")
   }
 
-  @Test func requestsAndRepliesAreKindsToo() throws {
-    let asked = try perform("5ms cut c>n1 kind get\n10ms op c get\n10ms op c put 7")
-    #expect(asked.losses == ["c>n1 get#1: the link c>n1 is cut for get"])
-    #expect(asked.history.map(\.attempts) == [2, 1])
-    let answered = try perform("5ms cut n1>c kind reply\n10ms op c put 7")
-    #expect(answered.losses == ["n1>c reply#1: the link n1>c is cut for reply"])
-    #expect(answered.field("n1", "value") == .int(7), "it happened, although nobody said so")
+  @Test func `requests and replies can be cut by kind`() throws {
+    let requestCutRun = try perform("5ms cut c>n1 kind get\n10ms op c get\n10ms op c put 7")
+    #expect(requestCutRun.losses == ["c>n1 get#1: the link c>n1 is cut for get"])
+    #expect(requestCutRun.history.map(\.attempts) == [2, 1])
+    let replyCutRun = try perform("5ms cut n1>c kind reply\n10ms op c put 7")
+    #expect(replyCutRun.losses == ["n1>c reply#1: the link n1>c is cut for reply"])
+    #expect(replyCutRun.field("n1", "value") == .int(7), "the write took effect without being acknowledged")
   }
 
-  @Test func aCutOfAllIsThatOfEveryPairOfNodesAndLeavesClients() throws {
+  @Test func `cutting all links disconnects every pair of nodes but spares clients`() throws {
     let world = try perform("5ms cut all\n10ms op n1 send a n3 1\n10ms op c get")
     #expect(world.losses == ["n1>n3 a#1: the link n1>n3 is cut"] && world.history[1].status == .ok)
   }
 
-  @Test func healBringsTheScenariosLinksBackAndLeavesNodesAsTheyAre() throws {
+  @Test func `heal resets links to the scenario's settings and leaves nodes unchanged`() throws {
     let world = try perform(
       """
       link n1>n2 30ms loss 1%
@@ -142,26 +144,29 @@ import Wording
       50ms clock n2 +1s
       60ms heal
       """)
-    let named = world.link(from: NodeID(0), to: NodeID(1))
-    let other = world.link(from: NodeID(1), to: NodeID(2))
-    // `link all` of the scenario came after that of n1>n2, and names it too.
-    #expect(named.delay == .constant(5_000) && named.lossPPM == 10_000)
-    #expect(other.delay == .constant(5_000) && other.lossPPM == 0 && !other.isCut && !other.isParted)
-    #expect(!named.isChanged && world.sides == [])
+    let lossyLink = world.link(from: NodeID(0), to: NodeID(1))
+    let otherLink = world.link(from: NodeID(1), to: NodeID(2))
+    // The scenario's `link all` comes after `link n1>n2`, so it overrides that link's delay.
+    #expect(lossyLink.delay == .constant(5_000) && lossyLink.lossPPM == 10_000)
+    #expect(
+      otherLink.delay == .constant(5_000) && otherLink.lossPPM == 0 && !otherLink.isCut && !otherLink.isParted
+    )
+    #expect(!lossyLink.isChanged && world.sides == [])
     #expect(world.nodes[2].condition == .down && world.nodes[1].clockError == .seconds(1))
   }
 
-  @Test func aDelayHoldsForWhatIsSentFromThenOn() throws {
+  @Test func `a new delay applies only to messages sent afterward`() throws {
     let world = try perform("10ms op n1 send a n2 1\n12ms link n1>n2 200ms\n20ms op n1 send a n2 2")
     #expect(world.log("n2") == ["a1@20ms", "a2@220ms"])
   }
 
+  /// Sends `count` messages from n1 to n2, one per millisecond, over a link with the given settings.
   private func stream(_ link: String, count: Int = 300) throws -> Simulation<Puppet> {
     let sends = (1...count).map { "\($0)ms op n1 send a n2 \($0)" }
     return try perform("link n1>n2 \(link)\n" + sends.joined(separator: "\n"), until: "5s")
   }
 
-  @Test func jitterIsPlusOrMinusAndUniformIsBetweenItsBounds() throws {
+  @Test func `jitter and uniform delays stay within their bounds`() throws {
     let jitter = try stream("20ms jitter 5ms").delays("n1>n2")
     #expect(jitter.count == 300 && jitter.allSatisfy { (15_000...25_000).contains($0) })
     #expect((jitter.min() ?? 0) < 16_000 && (jitter.max() ?? 0) > 24_000)
@@ -170,7 +175,7 @@ import Wording
     #expect(try stream("1ms jitter 5ms").delays("n1>n2").allSatisfy { (0...6_000).contains($0) })
   }
 
-  @Test func lossLosesItsShareWithTheReason() throws {
+  @Test func `a lossy link drops the expected fraction of messages and records why`() throws {
     let world = try stream("10ms loss 30%")
     #expect((60...120).contains(world.losses.count))
     #expect(world.lines(.lost).allSatisfy { $0.loss == .chance })
@@ -178,7 +183,7 @@ import Wording
     #expect(try stream("10ms loss 100%", count: 20).log("n2") == [])
   }
 
-  @Test func duplicationMakesCopiesThatAreNamed() throws {
+  @Test func `duplicates get a copy number`() throws {
     let world = try stream("10ms dup 30%")
     let copies = world.lines(.receive).filter { $0.message?.copy != nil }
     #expect((60...120).contains(copies.count))
@@ -186,10 +191,12 @@ import Wording
     #expect(world.lines(.receive).count == 300 + copies.count)
   }
 
-  @Test func reorderedMessagesTakeUpToTwiceAsLongAgain() throws {
+  @Test func `a reordered message takes up to three times the normal delay`() throws {
     let delays = try stream("10ms reorder 30%").delays("n1>n2")
-    let late = delays.filter { $0 != 10_000 }
-    #expect((60...120).contains(late.count) && late.allSatisfy { (10_001...30_000).contains($0) })
-    #expect(Set(late).count > 30)
+    let reorderedDelays = delays.filter { $0 != 10_000 }
+    #expect(
+      (60...120).contains(reorderedDelays.count)
+        && reorderedDelays.allSatisfy { (10_001...30_000).contains($0) })
+    #expect(Set(reorderedDelays).count > 30)
   }
 }

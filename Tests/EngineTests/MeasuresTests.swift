@@ -4,7 +4,7 @@ import Wording
 @testable import Engine
 
 @Suite struct MeasuresTests {
-  @Test func aSystemsFiguresAreReadByNameLikeTheEnginesOwn() throws {
+  @Test func `a system's metrics are read by name like the built-in globals`() throws {
     let world = try perform("op n1 put 3\nop n2 put 4\nop n3 put 5\nclock n2 +2s", until: "1s")
     #expect(world.global("least") == .int(3))
     #expect(world.global("worst") == .time(.seconds(2)))
@@ -16,7 +16,8 @@ import Wording
       ])
     #expect(schema.globals.filter(\.needsGlobalView).map(\.name) == ["worst"])
   }
-  @Test func aSystemsTablesNameItsNodesAndSeeTheDisksOfCrashedOnes() throws {
+
+  @Test func `a system's tables resolve node names and can read the disks of crashed nodes`() throws {
     let world = try perform("op n1 put 3\n10ms crash n1", until: "1s")
     #expect(
       world.rows(of: "disks") == [
@@ -24,7 +25,8 @@ import Wording
       ])
     #expect(world.schema.tables.last?.name == "disks")
   }
-  @Test func aSeriesHasAValueForEachSecondThatIsOver() throws {
+
+  @Test func `a series has one value per completed second`() throws {
     let world = try perform("", until: "3s")
     #expect(world.series("seconds") == [0, 1, 2] && world.series("hours").isEmpty)
     #expect(world.schema.series.map(\.chart) == ["Time"])

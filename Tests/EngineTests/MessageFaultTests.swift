@@ -4,30 +4,30 @@ import Wording
 @testable import Engine
 
 @Suite struct MessageFaultTests {
-  @Test func aDroppedMessageNeverArrivesAndTheTraceSaysWhy() throws {
+  @Test func `a dropped message never arrives, and the trace records why`() throws {
     let world = try perform("10ms op n1 send a n2 1\n15ms drop n1>n2 a#1")
     #expect(world.losses == ["n1>n2 a#1: it was dropped"] && world.log("n2") == [])
     #expect(world.lines(.lost)[0].time == Instant.zero + .milliseconds(15))
   }
 
-  @Test func aDuplicateIsACopyWithADelayOfItsOwn() throws {
+  @Test func `a duplicate gets its own delay`() throws {
     let world = try perform("10ms op n1 send a n2 1\n15ms duplicate n1>n2 a#1\n17ms duplicate n1>n2 a#1")
     #expect(world.log("n2") == ["a1@20ms", "a1@25ms", "a1@27ms"])
     #expect(world.lines(.receive).map { $0.message?.copy } == [nil, 1, 2])
     #expect(world.losses == [])
   }
 
-  @Test func aHeldMessageGoesOnWithTheDelayThatItHadLeft() throws {
+  @Test func `a released message resumes with its remaining delay`() throws {
     let script = "10ms op n1 send a n2 1\n14ms hold n1>n2 a#1\n100ms release n1>n2 a#1"
     #expect(try perform(script).log("n2") == ["a1@106ms"])
-    let held = try perform("10ms op n1 send a n2 1\n14ms hold n1>n2 a#1", until: "90ms")
-    #expect(held.flights.map(\.due) == [nil] && held.flights.map(\.progress) == [0.4])
-    #expect(held.nextEventTime == nil)
-    let gone = try perform(script, until: "103ms")
-    #expect(gone.flights.map(\.progress) == [0.7])
+    let whileHeld = try perform("10ms op n1 send a n2 1\n14ms hold n1>n2 a#1", until: "90ms")
+    #expect(whileHeld.flights.map(\.due) == [nil] && whileHeld.flights.map(\.progress) == [0.4])
+    #expect(whileHeld.nextEventTime == nil)
+    let afterRelease = try perform(script, until: "103ms")
+    #expect(afterRelease.flights.map(\.progress) == [0.7])
   }
 
-  @Test func theCopyOfAMessageThatWasHeldIsOnItsOwnWay() throws {
+  @Test func `a duplicate doesn't inherit the time that its original was held`() throws {
     let world = try perform(
       "10ms op n1 send a n2 1\n14ms hold n1>n2 a#1\n60ms release n1>n2 a#1\n61ms duplicate n1>n2 a#1",
       until: "65ms")
@@ -35,13 +35,13 @@ import Wording
     #expect(world.flights.map(\.due) == [66, 71].map { Instant.zero + .milliseconds($0) })
   }
 
-  @Test func deliverMakesAMessageArriveNow() throws {
+  @Test func `deliver makes a message arrive immediately`() throws {
     #expect(try perform("10ms op n1 send a n2 1\n12ms deliver n1>n2 a#1").log("n2") == ["a1@12ms"])
-    let held = "10ms op n1 send a n2 1\n12ms hold n1>n2 a#1\n90ms deliver n1>n2 a#1"
-    #expect(try perform(held).log("n2") == ["a1@90ms"])
+    let holdScript = "10ms op n1 send a n2 1\n12ms hold n1>n2 a#1\n90ms deliver n1>n2 a#1"
+    #expect(try perform(holdScript).log("n2") == ["a1@90ms"])
   }
 
-  @Test func aCommandOnAMessageThatIsNotSentYetWaitsForIt() throws {
+  @Test func `a command that targets an unsent message waits for it`() throws {
     let world = try perform(
       """
       drop n1>n2 a#2
@@ -60,23 +60,23 @@ import Wording
     #expect(world.flights.map(\.name.number) == [3])
   }
 
-  @Test func holdAndReleaseBeforeTheMessageIsSentLeaveItAlone() throws {
+  @Test func `holding and releasing a message before it's sent has no effect`() throws {
     let world = try perform("hold n1>n2 a#1\nrelease n1>n2 a#1\n10ms op n1 send a n2 1")
     #expect(world.log("n2") == ["a1@20ms"])
   }
 
-  @Test func aCommandThatWaitedForAMessageThatWasLostSaysSo() throws {
+  @Test func `a pending command is reported as refused if its message is lost`() throws {
     let world = try perform("hold n1>n2 a#1\n5ms cut n1>n2\n10ms op n1 send a n2 1\n20ms heal")
     let notes = world.lines(.note).map(\.text)
     #expect(notes == ["nothing to hold: n1>n2 a#1 is no longer in flight: it arrived or was lost"])
     #expect(world.flights.count == 0)
   }
 
-  @Test func aReplayedCommandThatIsRefusedLeavesATraceLine() throws {
+  @Test func `a refused command leaves a trace record when it's replayed`() throws {
     var world = try perform("10ms op n1 send a n2 1", until: "50ms")
     world.replay(try world.line("drop n1>n2 a#1").command, by: .script)
-    let lines = (0..<world.traceCount).suffix(2).map(world.traceLine)
-    #expect(lines.map(\.kind) == [.command, .note])
-    #expect(lines[1].text == "nothing to drop: n1>n2 a#1 is no longer in flight: it arrived or was lost")
+    let records = (0..<world.traceCount).suffix(2).map(world.traceLine)
+    #expect(records.map(\.kind) == [.command, .note])
+    #expect(records[1].text == "nothing to drop: n1>n2 a#1 is no longer in flight: it arrived or was lost")
   }
 }

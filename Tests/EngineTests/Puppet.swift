@@ -1,6 +1,7 @@
 @testable import Engine
 
-/// A system without a mind of its own: its nodes do what requests tell them, and log what happens to them.
+/// A remote-controlled system for testing the engine. Its nodes only do what requests tell them to, and log
+/// everything that happens to them.
 struct Puppet: System {
   var pause = Duration.zero
   var careful = false
@@ -9,29 +10,34 @@ struct Puppet: System {
   static let description = SystemDescription(
     name: "puppet", version: 1, title: "", summary: "", sources: [], leftOut: "", shape: .row,
     nodes: ["n1", "n2", "n3"])
+
   static let parameters: [Parameter<Puppet>] = [
     .time("pause", \.pause, .zero...(.seconds(1)), "how long a node takes for each event"),
-    .flag("careful", \.careful, "whether damage is noticed"),
+    .flag("careful", \.careful, "whether receivers detect corruption"),
   ]
+
   static let metrics: [Metric<Puppet>] = [
-    Metric("least", .int, "the least value on any disk") { run in
+    Metric("least", .int, "the smallest value on any disk") { run in
       run.replicas.compactMap(\.disk).min().map(Value.int) ?? .none
     },
-    Metric("worst", .time, "how far the clock is off that is off most", god: true) { run in
+    Metric("worst", .time, "the largest clock error", god: true) { run in
       .time(run.replicas.map { run.clockError(of: $0.id) }.max() ?? .zero)
     },
   ]
+
   static let tables: [Table<Puppet>] = [
     Table(
       "disks", "what is on each disk",
-      [FieldSchema("node", .node, "whose disk"), FieldSchema("value", .int, "what is on it")]
+      [FieldSchema("node", .node, "the disk's node"), FieldSchema("value", .int, "the stored value")]
     ) { run in run.replicas.map { [.node($0.id), $0.disk.map(Value.int) ?? .none] } }
   ]
+
   static let series: [Series<Puppet>] = [
     Series("seconds", "which second it is", unit: .count, chart: "Time") { run in
       Array(0..<Int(run.now.microseconds / 1_000_000))
     }
   ]
+
   static let latency = Duration.milliseconds(10)
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Doll {
@@ -41,12 +47,17 @@ struct Puppet: System {
     case .wiped: Doll(nodes: nodes, disk: 0, mood: "wiped")
     }
   }
+
   func adjust(_ node: inout Doll) { node.log.append("adjusted") }
+
   func survivingWrites(in replicas: [Replica<Doll>]) -> SurvivingWrites {
     .writes { write in replicas.contains { $0.disk.map { .text(String($0)) == write.input } ?? false } }
   }
+
   var detectsCorruption: Bool { careful }
-  /// Numbers are 100 or more off, words end in `!`.
+
+  /// Adds at least 100 to the number in an `a` message, sets a request's last argument to 100, and appends
+  /// `!` to a response.
   static let damage: Damage<Doll>? = { content, random in
     switch content {
     case .message(.a(let number)): .message(.a(number + 100 + Int(random.below(10))))
@@ -55,33 +66,43 @@ struct Puppet: System {
     case .reply(let value): .reply(.text("\(value)!"))
     }
   }
-  /// Half way between what was there and what was to be there.
-  static let tornWrite: TornWrite<Doll>? = { disk, before in before.map { ($0 + disk) / 2 } ?? disk }
+
+  /// Leaves the average of the old and new values.
+  static let tornWrite: TornWrite<Doll>? = { disk, oldDisk in oldDisk.map { ($0 + disk) / 2 } ?? disk }
 
   struct Doll: Node {
     enum Message: NamedKinds {
       case a(Int), b(Int), echo
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case tick, tock }
     let nodes: [NodeID]
     var disk: Int
     let mood: String
     var log: [String] = []
+
+    /// The `slowly` request to respond to when `tock` fires.
     var late: CallID?
+
+    /// The `deny` requests to refuse when `tick` fires.
     var denied: [CallID] = []
 
     static let fields: [NodeField<Doll>] = [
-      NodeField("log", .list(.text), "what has happened to it, each with its own clock's time") {
+      NodeField("log", .list(.text), "the node's events, with their local times") {
         .list($0.log.map(Value.text))
       },
       NodeField("value", .int, "what is on its disk") { .int($0.disk) },
       NodeField("mood", .text, "how it was booted") { .text($0.mood) },
     ]
+
     var badge: Badge { Badge("DOLL") }
+
     private mutating func write(_ text: String, _ io: Effects<Self>) {
       log.append("\(text)@\((io.clock - .zero).text)")
     }
+
     mutating func start(_ io: inout Effects<Self>) { write("start", io) }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .a(let number): write("a\(number)", io)
@@ -92,6 +113,7 @@ struct Puppet: System {
         if let next = nodes.first(where: { $0 > io.id }) { io.send(.b(0), to: next) }
       }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       write(timer.rawValue, io)
       if timer == .tick {
@@ -102,17 +124,23 @@ struct Puppet: System {
       late = nil
       io.reply(.text("late"), to: call)
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .send(let kind, let target, let number):
-        let message: Message = kind == "a" ? .a(number) : kind == "b" ? .b(number) : .echo
+        let message: Message =
+          switch kind {
+          case "a": .a(number)
+          case "b": .b(number)
+          default: .echo
+          }
         io.send(message, to: NodeID(target))
       case .set(let timer, let delay): io.setTimer(timer, after: delay)
       case .cancel(let timer): io.cancel(timer)
       case .adjust(let step):
         io.adjustClock(by: step)
         write("adjusted", io)
-      case .slew(let whole, let ppm): io.slewClock(by: whole, ppm: ppm)
+      case .slew(let offset, let ppm): io.slewClock(by: offset, ppm: ppm)
       case .tell: write("monotonic \((io.monotonic - .zero).text)", io)
       case .draw: write("drew \(io.random.below(1_000_000))", io)
       case .silent: write("silent", io)
@@ -154,15 +182,17 @@ extension Puppet.Doll {
       Usage("slew", ["MILLISECONDS", "PPM"], "slews the node's own clock"),
       Usage("draw", [], "draws from the node's stream"), Usage("silent", [], "is never answered"),
       Usage("slowly", [], "is answered after 150 ms"), Usage("refuse", [], "is refused"),
-      Usage("put", ["VALUE"], "keeps the value"), Usage("lie", ["VALUE"], "says ok and keeps nothing"),
-      Usage("deny", ["VALUE"], "keeps the value and is refused after 50 ms"),
-      Usage("get", [], "answers with the value"), Usage("guess", ["VALUE"], "a read that answers this"),
+      Usage("put", ["VALUE"], "stores the value"), Usage("lie", ["VALUE"], "is acknowledged but not stored"),
+      Usage("deny", ["VALUE"], "stores the value, then is refused after 50 ms"),
+      Usage("get", [], "returns the stored value"), Usage("guess", ["VALUE"], "is a read that returns VALUE"),
     ]
-    /// Milliseconds without a unit, or `7us`.
+
+    /// Parses a number of milliseconds with no unit, or of microseconds, such as `7us`.
     private static func delay(_ text: String) -> Duration? {
-      text.hasSuffix("us")
-        ? Int(text.dropLast(2)).map { .microseconds($0) } : Int(text).map { .milliseconds($0) }
+      if text.hasSuffix("us") { return Int(text.dropLast(2)).map { .microseconds($0) } }
+      return Int(text).map { .milliseconds($0) }
     }
+
     init?(words: [Word]) {
       let texts = words.map(\.text)
       let number = texts.last.flatMap { Int($0) }
@@ -181,8 +211,8 @@ extension Puppet.Doll {
         guard let number else { return nil }
         self = .adjust(.milliseconds(number))
       case "slew":
-        guard texts.count == 3, let whole = Int(texts[1]), let number else { return nil }
-        self = .slew(.milliseconds(whole), ppm: number)
+        guard texts.count == 3, let offset = Int(texts[1]), let number else { return nil }
+        self = .slew(.milliseconds(offset), ppm: number)
       case "draw": self = .draw
       case "tell": self = .tell
       case "silent": self = .silent
@@ -200,6 +230,7 @@ extension Puppet.Doll {
       default: return nil
       }
     }
+
     var effect: Operation.Effect {
       switch self {
       case .put, .lie, .deny: .write
@@ -207,7 +238,9 @@ extension Puppet.Doll {
       default: .none
       }
     }
+
     var key: String? { effect == .none ? nil : "k" }
+
     var input: Value? {
       switch self {
       case .put(let value), .lie(let value), .deny(let value): .text(String(value))
@@ -217,12 +250,14 @@ extension Puppet.Doll {
   }
 }
 
-/// Three puppets and a client that asks n1 first, for 100 ms, then n2.
+/// Three nodes and one client, which tries n1 first and retries at n2 after 100 ms.
 let stage = Roster(
   nodes: ["n1", "n2", "n3"],
   clients: [Client(name: "c", near: "n1", timeout: .milliseconds(100), tries: 2)])
 
-/// Plays lines of `TIME COMMAND`, those without a time before anything has happened, and time on to `end`.
+/// Runs a script on a new `Puppet` simulation, then advances the time to `end`.
+///
+/// Each line is `TIME COMMAND`. A line without a time is applied immediately.
 func perform(
   _ script: String, until end: String = "1s", seed: UInt64 = 1, roster: Roster = stage
 ) throws -> Simulation<Puppet> {
@@ -230,7 +265,9 @@ func perform(
   for line in script.split(separator: "\n") {
     let (time, command) = try world.line(String(line))
     if let time { world.run(until: time) }
-    do { try world.apply(command, by: .learner) } catch {
+    do {
+      try world.apply(command, by: .learner)
+    } catch {
       throw Refused(line: String(line), reason: error.sentence(in: roster))
     }
   }
@@ -238,48 +275,56 @@ func perform(
   return world
 }
 
+/// The error thrown when the simulation refuses a line of a test script.
 struct Refused: Error, Equatable {
   let line: String
   let reason: String
 }
 
 extension Simulation where S == Puppet {
+  /// Parses one script line: a command, optionally preceded by a time.
   func line(_ text: String) throws -> (time: Instant?, command: Command) {
     let parser = CommandText(roster: setup.roster, schema: schema)
-    guard text.first?.isNumber ?? false, let blank = text.firstIndex(of: " ") else {
+    guard text.first?.isNumber == true, let space = text.firstIndex(of: " ") else {
       return (nil, try parser.parse(text))
     }
-    let command = try parser.parse(String(text[text.index(after: blank)...]))
-    return (try Position(parsing: String(text[..<blank])).instant, command)
+    let command = try parser.parse(String(text[text.index(after: space)...]))
+    return (try Position(parsing: String(text[..<space])).instant, command)
   }
-  /// What a node has logged since its start, which is left out.
+
+  /// Returns a node's log, without the entry for its start.
   func log(_ node: String) -> [String] {
     guard case .list(let lines) = field(node, "log") else { return [] }
     return lines.map(\.description).filter { !$0.hasPrefix("start@") }
   }
+
   func field(_ node: String, _ name: String) -> Value? {
     nodes.first { $0.name == node }?.inspection?[name]
   }
-  /// Every message that was lost: what, and why.
+
+  /// Every lost message with the reason it was lost, such as `n1>n2 a#1: n2 is down`.
   var losses: [String] {
     lines(.lost).map { "\($0.message.map { text.print($0) } ?? "?"): \($0.lossText ?? "?")" }
   }
+
   var text: CommandText { CommandText(roster: setup.roster) }
+
   func lines(_ kind: TraceView.Kind) -> [TraceView] {
     (0..<traceCount).map(traceLine).filter { $0.kind == kind }
   }
-  /// The microseconds that each received message was under way, by the name of its link.
+
+  /// Returns the transit time in microseconds of each message received over a link such as `n1>n2`.
   func delays(_ link: String) -> [Int64] {
-    var sent: [MessageName: Int64] = [:]
+    var sendTimes: [MessageName: Int64] = [:]
     var delays: [Int64] = []
-    for line in (0..<traceCount).map(traceLine) {
-      guard let name = line.message, link == "\(roster.name(name.from))>\(roster.name(name.to))" else {
+    for record in (0..<traceCount).map(traceLine) {
+      guard let name = record.message, link == "\(roster.name(name.from))>\(roster.name(name.to))" else {
         continue
       }
-      if line.kind == .send { sent[name] = line.time.microseconds }
-      var original = name
-      original.copy = nil
-      if line.kind == .receive, let start = sent[original] { delays.append(line.time.microseconds - start) }
+      if record.kind == .send { sendTimes[name] = record.time.microseconds }
+      if record.kind == .receive, let start = sendTimes[name.original] {
+        delays.append(record.time.microseconds - start)
+      }
     }
     return delays
   }

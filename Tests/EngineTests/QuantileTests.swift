@@ -4,7 +4,7 @@ import Testing
 
 @testable import Engine
 
-/// Expected values are from 60-digit arithmetic, at the exact argument that stands in the table.
+/// The expected values were computed with 60-digit arithmetic, for exactly the arguments listed.
 @Suite struct QuantileTests {
   private func error(_ value: Double, _ expected: Double) -> Double { abs(value - expected) / abs(expected) }
 
@@ -18,7 +18,7 @@ import Testing
     (10.0, 2.302585092994045684), (12345.678, 9.4210613212918319671),
     (1.7976931348623157e+308, 709.78271289338399673),
   ])
-  func theLogarithmIsExactToTheLastDigits(_ x: Double, _ expected: Double) {
+  func `the logarithm is accurate to the last few bits`(_ x: Double, _ expected: Double) {
     #expect(error(Numerics.ln(x), expected) < 4e-16)
   }
 
@@ -30,7 +30,7 @@ import Testing
     (2.302585092994046, 10.000000000000002171), (20.0, 485165195.40979027797),
     (100.25, 3.4516107331259239871e+43), (709.78, 1.7928227943945156209e+308),
   ])
-  func theExponentialIsExactToTheLastDigits(_ x: Double, _ expected: Double) {
+  func `the exponential is accurate to the last few bits`(_ x: Double, _ expected: Double) {
     #expect(error(Numerics.exp(x), expected) < 4e-16)
   }
 
@@ -47,11 +47,11 @@ import Testing
     (0.999, 3.0902323061678132778), (0.99999, 4.2648907939238407699),
     (0.9999999999999999, 8.2095361516013868556),
   ])
-  func theNormalQuantileIsThatOfAlgorithm241(_ probability: Double, _ expected: Double) {
+  func `the normal quantile is as accurate as Algorithm AS 241`(_ probability: Double, _ expected: Double) {
     #expect(error(Numerics.normalQuantile(probability), expected) < 1.2e-15)
   }
 
-  @Test func outsideTheirRangeTheFunctionsSaySo() {
+  @Test func `the functions return infinity or NaN at and beyond the ends of their domains`() {
     #expect(Numerics.ln(0) == -.infinity && Numerics.ln(.infinity) == .infinity && Numerics.ln(1) == 0)
     #expect(Numerics.ln(-1).isNaN && Numerics.ln(.nan).isNaN)
     #expect(
@@ -64,8 +64,8 @@ import Testing
     #expect(Numerics.normalQuantile(-0.1).isNaN && Numerics.normalQuantile(1.1).isNaN)
   }
 
-  /// The same operations carried out by another language gave these.
-  @Test func theFunctionsGiveTheSameBitsOnEveryMachine() {
+  /// The expected bit patterns come from the same algorithms implemented in another language.
+  @Test func `the functions return identical bits on every platform`() {
     let logarithms = [1e-300, 0.7071067811865475, 3, 12345.678].map { Numerics.ln($0).bitPattern }
     #expect(
       logarithms == [
@@ -84,7 +84,7 @@ import Testing
       ])
   }
 
-  @Test func theFirstDrawsOfAStreamStayWhatTheyAre() {
+  @Test func `the first samples of a stream never change`() {
     func draws(_ distribution: Distribution) -> [Int64] {
       var random = Random(seed: 21, stream: "golden")
       return (0..<8).map { _ in random.microseconds(distribution) }
@@ -108,8 +108,8 @@ import Testing
     .exponential(mean: 10_000), .lognormal(median: 10_000, sigma: 0.5), .pareto(minimum: 1_000, alpha: 2.5),
   ]
 
-  /// As for the functions, another language gave this.
-  @Test func manyDrawsGiveTheSameBitsOnEveryMachine() {
+  /// The expected digest also comes from an implementation in another language.
+  @Test func `a long sequence of samples has identical bits on every platform`() {
     var random = Random(seed: 21, stream: "bits")
     var digest: UInt64 = 0
     for distribution in distributions {
@@ -120,20 +120,20 @@ import Testing
     #expect(digest == 0xcc18_c639_c483_cc34)
   }
 
-  @Test func aGreaterUniformNumberNeverGivesLess() {
-    // Dense where the normal quantile passes from one of its formulas to the next, and at both ends.
-    let seams = [0.075, 0.5, 0.925, 1.3887943864964e-11].flatMap { seam in
-      (-50...50).map { seam + Double($0) * seam.ulp }
+  @Test func `the functions and quantiles are monotonic`() {
+    // Sample densely at both extremes, and where the normal quantile switches between approximations.
+    let boundaries = [0.075, 0.5, 0.925, 1.3887943864964e-11].flatMap { boundary in
+      (-50...50).map { boundary + Double($0) * boundary.ulp }
     }
-    let ends = (12..<64).flatMap { (bit: UInt64) in [Random.unit(1 << bit), Random.unit(.max << bit)] }
+    let extremes = (12..<64).flatMap { (bit: UInt64) in [Random.unit(1 << bit), Random.unit(.max << bit)] }
     let grid = (1..<10_000).map { Double($0) / 10_000 }
-    let points = (grid + seams + ends).sorted()
+    let points = (grid + boundaries + extremes).sorted()
     let logarithms = points.map { Numerics.ln($0) }
     #expect(zip(logarithms, logarithms.dropFirst()).allSatisfy { $0 <= $1 })
     let powers = points.map { Numerics.exp(1_400 * ($0 - 0.5)) }
     #expect(zip(powers, powers.dropFirst()).allSatisfy { $0 <= $1 })
     let normals = points.map { Numerics.normalQuantile($0) }
-    // Neighbouring numbers may be out of order by their rounding.
+    // Rounding can put adjacent values slightly out of order.
     #expect(zip(normals, normals.dropFirst()).allSatisfy { $0 <= $1 + 2e-15 * abs($1) })
     for distribution in distributions {
       let times = points.map { distribution.microseconds($0) }
@@ -141,14 +141,14 @@ import Testing
     }
   }
 
-  @Test func theUniformNumberIsNeverZeroNorOne() {
+  @Test func `a uniform sample is never exactly zero or one`() {
     #expect(Random.unit(0) == 0x1p-53 && Random.unit(.max) == 1 - 0x1p-53)
     #expect(Random.unit(1 << 63) == 0.5 + 0x1p-53 && Random.unit(0xfff) == 0x1p-53)
   }
 
-  @Test func theEndsOfTheUniformNumbersAndBeyondGiveTimesInBounds() {
-    let ends = [Random.unit(0), Random.unit(.max)]
-    func times(_ distribution: Distribution) -> [Int64] { ends.map(distribution.microseconds) }
+  @Test func `extreme and invalid inputs give durations within bounds`() {
+    let extremes = [Random.unit(0), Random.unit(.max)]
+    func times(_ distribution: Distribution) -> [Int64] { extremes.map(distribution.microseconds) }
     #expect(times(.exponential(mean: 10_000)) == [0, 367_368])
     #expect(times(.lognormal(median: 10_000, sigma: 0.5)) == [165, 606_287])
     #expect(times(.pareto(minimum: 1_000, alpha: 2.5)) == [1_000, 2_408_995_053])
@@ -156,36 +156,42 @@ import Testing
     #expect(times(.lognormal(median: 1, sigma: 1_000)) == [0, Distribution.longest])
     #expect(times(.exponential(mean: 1e300)) == [Distribution.longest, Distribution.longest])
     #expect(times(.exponential(mean: 0)) == [0, 0])
-    let odd: [Double] = [0, 1, -1, 2, .nan, .infinity, -.infinity, .leastNonzeroMagnitude]
-    for u in odd {
+    let edgeCases: [Double] = [0, 1, -1, 2, .nan, .infinity, -.infinity, .leastNonzeroMagnitude]
+    for u in edgeCases {
       for distribution in distributions + [.exponential(mean: .nan), .pareto(minimum: 1, alpha: 0)] {
         #expect((0...Distribution.longest).contains(distribution.microseconds(u)), "\(distribution) at \(u)")
       }
     }
   }
 
-  @Test func aTimeIsRoundedToTheNearestMicrosecond() {
+  @Test func `durations are rounded to the nearest microsecond`() {
     func rounded(_ mean: Double) -> Int64 { Distribution.pareto(minimum: mean, alpha: 1).microseconds(0) }
     #expect([0.49, 0.5, 1.49, 1.5, 2.5, 1e15 - 0.5].map(rounded) == [0, 1, 1, 2, 3, 1_000_000_000_000_000])
   }
 }
 
-/// Draws against the closed form. The share of draws below a time has the standard error of a binomial;
-/// chance passes 5 of them once in two million cases, and the seeds are fixed.
+/// Compares samples with their closed-form distributions.
+///
+/// The fraction of samples below a threshold has a binomial standard error. The tolerance is five standard
+/// errors, which random variation exceeds about once in two million checks, and the seeds are fixed.
 @Suite struct SamplingTests {
+  /// A sampler and the exact distribution that it should follow.
   struct Law: Sendable, CustomTestStringConvertible {
     let testDescription: String
     let mean: Double
     let deviation: Double
     let draw: @Sendable (inout Random) -> Double
-    /// The probability of at most this value.
+
+    /// The cumulative distribution function.
     let share: @Sendable (Double) -> Double
-    /// Where the 10th, 50th, 90th, 99th and 99.9th percentile lie.
+
+    /// The values at the 10th, 50th, 90th, 99th and 99.9th percentiles.
     let percentiles: [Double]
   }
+
   private static let shares = [0.1, 0.5, 0.9, 0.99, 0.999]
 
-  // A draw is rounded to whole microseconds: at most n is at most n + 0.5 before.
+  // Samples are rounded to whole microseconds, so a result of at most n means a raw value below n + 0.5.
   static let laws: [Law] = [
     Law(
       testDescription: "unit", mean: 0.5, deviation: (1.0 / 12).squareRoot(), draw: { $0.unit() },
@@ -217,29 +223,29 @@ import Testing
   ]
 
   @Test(.long, arguments: laws, [UInt64(1), 2, 3])
-  func drawsHaveTheMeanAndThePercentilesOfTheirLaw(_ law: Law, _ seed: UInt64) {
+  func `samples have the mean and percentiles of their distribution`(_ reference: Law, _ seed: UInt64) {
     let count = 200_000
     var random = Random(seed: seed, stream: "sampling")
     var sum = 0.0
-    var below = law.percentiles.map { _ in 0 }
+    var countsBelow = reference.percentiles.map { _ in 0 }
     for _ in 0..<count {
-      let value = law.draw(&random)
+      let value = reference.draw(&random)
       sum += value
-      var index = law.percentiles.count - 1
-      while index >= 0, value <= law.percentiles[index] {
-        below[index] += 1
+      var index = reference.percentiles.count - 1
+      while index >= 0, value <= reference.percentiles[index] {
+        countsBelow[index] += 1
         index -= 1
       }
     }
     let n = Double(count)
-    #expect(abs(sum / n - law.mean) < 5 * law.deviation / n.squareRoot(), "mean \(sum / n)")
+    #expect(abs(sum / n - reference.mean) < 5 * reference.deviation / n.squareRoot(), "mean \(sum / n)")
     for (index, expected) in Self.shares.enumerated() {
-      let share = law.share(law.percentiles[index])
-      #expect(abs(share - expected) < 0.001, "the table of the test")
-      let error = (share * (1 - share) / n).squareRoot()
+      let probability = reference.share(reference.percentiles[index])
+      #expect(abs(probability - expected) < 0.001, "the reference percentiles should match the CDF")
+      let standardError = (probability * (1 - probability) / n).squareRoot()
       #expect(
-        abs(Double(below[index]) / n - share) < 5 * error,
-        "\(below[index]) of \(count) below \(law.percentiles[index])")
+        abs(Double(countsBelow[index]) / n - probability) < 5 * standardError,
+        "\(countsBelow[index]) of \(count) below \(reference.percentiles[index])")
     }
   }
 }

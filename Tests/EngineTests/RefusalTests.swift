@@ -4,7 +4,8 @@ import Wording
 @testable import Engine
 
 @Suite struct RefusalTests {
-  /// What has happened before: a message has arrived, one is held, n3 is down, n2 frozen, n1 has a timer.
+  /// The shared setup: one message has arrived, one is held and corrupt, and one is in flight. n3 is down, n2
+  /// is frozen, and n1 has a running timer.
   static let before = """
     10ms op n1 send a n2 1
     30ms op n1 send b n2 1
@@ -15,6 +16,7 @@ import Wording
     35ms freeze n2
     35ms op n1 set tick 900
     """
+
   static let refused: [(String, String)] = [
     ("restart n1", "n1 is up: only a crashed node can be restarted"),
     ("crash n3", "n3 is down: restart it first"), ("freeze n3", "n3 is down: restart it first"),
@@ -34,23 +36,27 @@ import Wording
   ]
 
   @Test(arguments: refused)
-  func aCommandThatCannotBeCarriedOutIsRefusedAndLeavesTheWorldUnchanged(
+  func `an impossible command is refused and leaves the world unchanged`(
     _ line: String, _ reason: String
   ) throws {
     var world = try perform(Self.before, until: "40ms")
     let digest = world.digest
-    let next = world.nextEventTime
-    let flights = world.flights.map(\.name)
+    let nextEventTime = world.nextEventTime
+    let messageNames = world.flights.map(\.name)
     let command = try world.line(line).command
     do {
       try world.apply(command, by: .learner)
       Issue.record("\(line) was carried out")
-    } catch { #expect(error.sentence(in: stage) == reason) }
-    #expect(world.digest == digest && world.nextEventTime == next && world.flights.map(\.name) == flights)
+    } catch {
+      #expect(error.sentence(in: stage) == reason)
+    }
+    #expect(
+      world.digest == digest && world.nextEventTime == nextEventTime
+        && world.flights.map(\.name) == messageNames)
   }
 
-  /// Commands that no text can give, since the parser refuses them before.
-  @Test func commandsThatOnlyAProgramCanGiveAreRefusedToo() throws {
+  /// The parser rejects these commands, so they can only be built in code.
+  @Test func `invalid commands built in code are also refused`() throws {
     let n1 = NodeID(0)
     let n2 = NodeID(1)
     let name = MessageName(from: n1, to: n1, kind: "a", number: 1)
@@ -90,7 +96,9 @@ import Wording
       do {
         try world.apply(command, by: .learner)
         Issue.record("\(command) was carried out")
-      } catch { #expect(error == expected) }
+      } catch {
+        #expect(error == expected)
+      }
       #expect(world.digest == digest, "\(expected.sentence(in: stage))")
     }
   }

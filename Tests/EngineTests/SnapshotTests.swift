@@ -18,23 +18,25 @@ import Wording
     150ms thaw n3
     """
 
-  @Test func aCopyGoesItsOwnWayAndLeavesTheOtherAsItWas() throws {
-    let early = try perform(script, until: "65ms")
-    let digest = early.digest
-    var one = early
-    var two = early
-    for line in ["op n1 send echo n3 0", "crash n1"] { one.replay(try one.line(line).command, by: .learner) }
-    one.run(until: Instant(microseconds: 500_000))
-    #expect(early.digest == digest)
-    two.run(until: Instant(microseconds: 500_000))
-    var three = early
-    three.run(until: Instant(microseconds: 500_000))
-    #expect(two.digest == three.digest && two.digest != one.digest)
-    #expect(early.digest == digest)
+  @Test func `running a copy doesn't affect the original or other copies`() throws {
+    let original = try perform(script, until: "65ms")
+    let digest = original.digest
+    var divergentCopy = original
+    var firstCopy = original
+    for line in ["op n1 send echo n3 0", "crash n1"] {
+      divergentCopy.replay(try divergentCopy.line(line).command, by: .learner)
+    }
+    divergentCopy.run(until: Instant(microseconds: 500_000))
+    #expect(original.digest == digest)
+    firstCopy.run(until: Instant(microseconds: 500_000))
+    var secondCopy = original
+    secondCopy.run(until: Instant(microseconds: 500_000))
+    #expect(firstCopy.digest == secondCopy.digest && firstCopy.digest != divergentCopy.digest)
+    #expect(original.digest == digest)
   }
 
-  @Test func aCopyAfterEachEventAndALookAtEverythingChangeNoDigest() throws {
-    let usual = try perform(script).digest
+  @Test func `copying and inspecting a world after every event doesn't change its digest`() throws {
+    let expectedDigest = try perform(script).digest
     var world = try perform(String(script.prefix { $0 != "\n" }), until: "0s")
     var copies: [(world: Simulation<Puppet>, digest: UInt64)] = []
     for line in script.split(separator: "\n").dropFirst() {
@@ -50,7 +52,7 @@ import Wording
     world.run(until: Instant(microseconds: 1_000_000))
     #expect(copies.count > 5)
     #expect(copies.allSatisfy { $0.world.digest == $0.digest })
-    #expect(world.digest == usual)
+    #expect(world.digest == expectedDigest)
   }
 
   private func check(at world: any World) {
@@ -60,31 +62,31 @@ import Wording
     for table in world.schema.tables { _ = world.rows(of: table.name) }
   }
 
-  @Test func stepsAndOneLongRunComeToTheSameDigest() throws {
-    var stepped = try perform(script, until: "60ms")
-    var run = stepped
-    while let next = stepped.nextEventTime, next <= Instant(microseconds: 400_000) { _ = stepped.step() }
-    var bounded = run
-    while !bounded.run(until: Instant(microseconds: 400_000), mostEvents: bounded.eventCount + 3) {}
-    run.run(until: Instant(microseconds: 400_000))
-    stepped.run(until: Instant(microseconds: 400_000))
-    bounded.run(until: Instant(microseconds: 400_000))
-    #expect(stepped.digest == run.digest && bounded.digest == run.digest)
-    #expect(stepped.eventCount == run.eventCount)
+  @Test func `single steps, batches and one long run produce the same digest`() throws {
+    var stepRun = try perform(script, until: "60ms")
+    var longRun = stepRun
+    while let next = stepRun.nextEventTime, next <= Instant(microseconds: 400_000) { _ = stepRun.step() }
+    var batchRun = longRun
+    while !batchRun.run(until: Instant(microseconds: 400_000), mostEvents: batchRun.eventCount + 3) {}
+    longRun.run(until: Instant(microseconds: 400_000))
+    stepRun.run(until: Instant(microseconds: 400_000))
+    batchRun.run(until: Instant(microseconds: 400_000))
+    #expect(stepRun.digest == longRun.digest && batchRun.digest == longRun.digest)
+    #expect(stepRun.eventCount == longRun.eventCount)
   }
 
-  @Test func aListOfManyLeavesKeepsItsElementsInEveryCopy() {
-    var list = ChunkedArray<Int>()
-    var copies: [(list: ChunkedArray<Int>, count: Int)] = []
+  @Test func `copies of a large chunked array keep their elements`() {
+    var array = ChunkedArray<Int>()
+    var copies: [(array: ChunkedArray<Int>, count: Int)] = []
     for number in 0..<100_000 {
-      list.append(number)
-      if number % 9_973 == 0 { copies.append((list, number + 1)) }
+      array.append(number)
+      if number % 9_973 == 0 { copies.append((array, number + 1)) }
     }
-    list[5] = -5
-    list[99_999] = -1
+    array[5] = -5
+    array[99_999] = -1
     for (copy, count) in copies {
       #expect(copy.count == count && (0..<count).allSatisfy { copy[$0] == $0 })
     }
-    #expect(list[5] == -5 && list[99_999] == -1 && list[40_000] == 40_000)
+    #expect(array[5] == -5 && array[99_999] == -1 && array[40_000] == 40_000)
   }
 }

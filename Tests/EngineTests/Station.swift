@@ -1,13 +1,17 @@
 import Engine
 import Wording
 
-/// Jobs that come at random to a station of equal servers with one waiting line, first come, first served:
-/// the queue M/M/c, or M/D/c where every job takes equally long. The node that serves writes down what
-/// happens to each job.
+/// A first-come, first-served queue with Poisson arrivals and identical servers: M/M/c, or M/D/c if the
+/// service time is constant.
+///
+/// One node generates the jobs. The other serves them and records their arrival, service and departure times.
 struct Station: System {
-  /// The mean time from one job to the next, and that of the work on one.
+  /// The mean time between arrivals.
   var gap = Duration.seconds(2)
+
+  /// The mean service time.
   var work = Duration.seconds(1)
+
   var isWorkEqual = false
   var servers = 1
   var jobs = 100
@@ -21,45 +25,59 @@ struct Station: System {
       station: self, target: id == nodes[0] ? nodes[1] : nil,
       servers: Array(repeating: nil, count: servers))
   }
+
   func adjust(_ node: inout Place) {}
 
   struct Place: Node {
     enum Message: NamedKinds {
       case job(Int)
     }
+
     enum Timer: Hashable, NamedKinds {
       case next
       case done(server: Int)
     }
+
     typealias Request = Never
 
     let station: Station
-    /// Where the source sends its jobs; nil at the station.
+
+    /// Where the source sends its jobs, or nil on the serving node.
     let target: NodeID?
+
     var sent = 0
-    /// The job that each server works on.
+
+    /// The job that each server is working on, or nil if it's idle.
     var servers: [Int?]
-    /// Jobs from this one on wait.
+
+    /// The index of the first job that's still waiting.
     var next = 0
+
     var arrivals: [Int64] = []
     var works: [Int64] = []
     var departures: [Int64] = []
     var present: Int64 = 0
+
+    /// The integral of the number of jobs in the system over time, in job-microseconds.
     var area: Int64 = 0
+
     var changed: Int64 = 0
 
     static let fields: [NodeField<Place>] = [
-      NodeField("arrivals", .list(.int), "when each job came, in microseconds") { list($0.arrivals) },
-      NodeField("works", .list(.int), "how long the work on each took") { list($0.works) },
-      NodeField("departures", .list(.int), "when each was done") { list($0.departures) },
+      NodeField("arrivals", .list(.int), "arrival times, in microseconds") { list($0.arrivals) },
+      NodeField("works", .list(.int), "service times") { list($0.works) },
+      NodeField("departures", .list(.int), "departure times") { list($0.departures) },
       NodeField("area", .int, "the jobs present, summed over every microsecond") { .int(Int($0.area)) },
-      NodeField("present", .int, "the jobs that wait or are served") { .int(Int($0.present)) },
+      NodeField("present", .int, "the jobs waiting or in service") { .int(Int($0.present)) },
     ]
+
     var badge: Badge { Badge(target == nil ? "STAT" : "SRC") }
     private static func list(_ times: [Int64]) -> Value { .list(times.map { .int(Int($0)) }) }
+
     mutating func start(_ io: inout Effects<Self>) {
       if target != nil { waitForNext(&io) }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .next:
@@ -74,15 +92,18 @@ struct Station: System {
         serveNext(&io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       arrivals.append(io.clock.microseconds)
       departures.append(-1)
       count(1, io)
       serveNext(&io)
     }
+
     private func waitForNext(_ io: inout Effects<Self>) {
       if sent < station.jobs { io.setTimer(.next, after: io.random.exponential(mean: station.gap)) }
     }
+
     private mutating func serveNext(_ io: inout Effects<Self>) {
       guard next < arrivals.count, let server = servers.firstIndex(of: nil) else { return }
       let work = station.isWorkEqual ? station.work : io.random.exponential(mean: station.work)
@@ -91,6 +112,7 @@ struct Station: System {
       next += 1
       io.setTimer(.done(server: server), after: work)
     }
+
     private mutating func count(_ change: Int64, _ io: Effects<Self>) {
       area += present * (io.clock.microseconds - changed)
       changed = io.clock.microseconds

@@ -14,11 +14,11 @@ import Testing
     #expect(Array(snapshot) == ["a", "b"])
   }
 
-  @Test func `lent elements come back to their indices`() {
+  @Test func `borrowed elements are restored to their original indices`() {
     var buffer = UniqueBuffer([[1], [2], [3]])
-    var lent: [[Int]] = []
-    buffer.withElements(at: { $0 != 1 }, { lent = $0 })
-    #expect(lent == [[1], [3]])
+    var borrowedElements: [[Int]] = []
+    buffer.withElements(at: { $0 != 1 }, { borrowedElements = $0 })
+    #expect(borrowedElements == [[1], [3]])
     #expect(Array(buffer) == [[1], [2], [3]])
   }
 

@@ -1,16 +1,23 @@
-/// The only way to change a world from outside. `CommandText` reads and writes a command as one line of text.
+/// An action that changes a run from the outside. `CommandText` converts commands to and from one line of
+/// text.
 public enum Command: Hashable, Sendable {
   case fault(Fault)
-  /// A client's operation, or a request given at a node itself, in the words of the system's requests.
+
+  /// Starts an operation at a client, or directly at a node. The words spell out one of the system's
+  /// requests.
   case call(NodeID, [Word])
-  /// Sets a parameter of the system, or `scheduling`.
+
+  /// Sets one of the system's parameters, or the built-in `scheduling` parameter.
   case set(parameter: String, to: Value)
 }
 
-/// One word of a request. `isQuoted` is true if its text form has quotes.
+/// One word of a request, such as its name or an argument.
 public struct Word: Hashable, Sendable {
   public let text: String
+
+  /// Whether the word was written in quotes.
   public let isQuoted: Bool
+
   public init(_ text: String, quoted: Bool = false) {
     self.text = text
     isQuoted = quoted
@@ -23,43 +30,59 @@ public enum Fault: Hashable, Sendable {
   case restart(NodeID)
   case freeze(NodeID, for: Duration?)
   case thaw(NodeID)
-  /// Makes each event take `times` times the system's service time, or `times` ms if it has none; 1 ends
-  /// this.
+
+  /// Makes each event take `times` times the system's service time, or `times` milliseconds if it has none. A
+  /// factor of 1 restores normal speed.
   case slow(NodeID, times: Int)
+
+  /// Fires a running timer immediately.
   case fire(NodeID, timer: String)
-  /// Cuts every pair of endpoints that share no side. A node on two sides can talk to both.
+
+  /// Disconnects every pair of endpoints that don't share a side. A node on two sides can talk to both.
   case partition([[NodeID]])
-  /// Splits these endpoints, and the clients next to them, off from everyone else. Unlike `partition`, it
-  /// adds to the current partition, so it never reconnects anything. The trace shows the resulting partition.
+
+  /// Separates these endpoints, and the clients near them, from everyone else. Unlike `partition`, this adds
+  /// to the current partition, so it never reconnects anything. The trace shows the resulting partition.
   case isolate([NodeID])
-  /// Stops all messages on a link, or all messages of one kind.
+
+  /// Blocks all messages on a link, or only those of one kind.
   case cut(LinkSet, kind: String? = nil)
-  /// Ends the cut of one kind of message, or every cut of the link if there is no kind.
+
+  /// Undoes the cut for one message kind, or every cut on the link if `kind` is nil.
   case mend(LinkSet, kind: String? = nil)
-  /// Makes new messages on a link wait until the time is over. Then they go on in order.
+
+  /// Queues new messages on a link for the given duration, then sends them on in order.
   case clog(LinkSet, for: Duration)
-  /// Ends every partition, cut and clog, and gives all links their values of the scenario again.
+
+  /// Removes every partition, cut and clog, and resets all links to the scenario's settings.
   case heal
+
   case link(LinkSet, LinkChange)
   case drop(MessageName)
   case duplicate(MessageName)
   case hold(MessageName)
   case release(MessageName)
   case deliver(MessageName)
-  /// Damages the content of a message. The system decides how.
+
+  /// Corrupts a message's payload in a way that the system defines.
   case corrupt(MessageName)
+
+  /// Moves a local clock by `jump`, sets its drift rate in parts per million, or both.
   case clock(NodeID, jump: Duration?, driftPPM: Int?)
 }
 
-/// What a crash destroys in addition to the memory and the timers.
+/// What a crash destroys besides the node's memory and timers.
 public enum CrashKind: String, Hashable, Sendable, CaseIterable {
   /// Nothing else.
   case plain
-  /// The whole disk.
+
+  /// The entire disk.
   case wipe
-  /// What the last handler wrote to the disk, because it was never synced.
+
+  /// The last handler's disk write, which was never synced.
   case unsynced
-  /// A part of what the last handler wrote. The system decides what is left.
+
+  /// Part of the last handler's disk write. The system defines which part survives.
   case torn
 }
 
@@ -70,25 +93,32 @@ public enum LinkSet: Hashable, Sendable {
   case all
 }
 
-/// The delay of a link, in whole microseconds.
+/// The distribution of a link's message delays. All times are in microseconds.
 public enum Delay: Hashable, Sendable {
   case constant(Int64)
+
   /// `base` plus or minus up to `spread`, but never below 0.
   case jitter(base: Int64, spread: Int64)
+
   case uniform(Int64, Int64)
   case exponential(mean: Int64)
+
   /// `sigmaPPM` is the standard deviation of the logarithm, in millionths.
   case logNormal(median: Int64, sigmaPPM: Int)
-  /// `alphaPPM` is the exponent in millionths: the smaller it is, the heavier the tail.
+
+  /// `alphaPPM` is the shape parameter, in millionths. Smaller values give a heavier tail.
   case pareto(minimum: Int64, alphaPPM: Int)
 }
 
-/// What a `link` command changes. Properties that are nil stay as they are.
+/// The changes that a `link` command makes. A nil property leaves that setting unchanged.
+///
+/// Probabilities are in parts per million.
 public struct LinkChange: Hashable, Sendable {
   public var delay: Delay?
   public var lossPPM: Int?
   public var duplicatePPM: Int?
   public var reorderPPM: Int?
+
   public init(delay: Delay? = nil, lossPPM: Int? = nil, duplicatePPM: Int? = nil, reorderPPM: Int? = nil) {
     self.delay = delay
     self.lossPPM = lossPPM
@@ -97,14 +127,16 @@ public struct LinkChange: Hashable, Sendable {
   }
 }
 
-/// The name of a message in a run: `n1>user reply#1` is the first reply that n1 sent to user.
+/// Identifies a message within a run. For example, `n1>user reply#1` is the first reply that n1 sent to user.
 public struct MessageName: Hashable, Sendable {
   public var from: NodeID
   public var to: NodeID
   public var kind: String
   public var number: Int
-  /// Which copy of the message this is, counted from 1; nil for the original.
+
+  /// Which duplicate this is, starting at 1, or nil for the original.
   public var copy: Int?
+
   public init(from: NodeID, to: NodeID, kind: String, number: Int, copy: Int? = nil) {
     self.from = from
     self.to = to
@@ -112,13 +144,15 @@ public struct MessageName: Hashable, Sendable {
     self.number = number
     self.copy = copy
   }
-  /// The kind and number without the link, such as `reply#1`. Each link counts the messages of each kind.
+
+  /// The name without the link, such as `reply#1`. Messages are numbered per link and kind.
   public var numbered: String { "\(kind)#\(number)" }
-  /// The name without the number of the copy: that of the message as it was sent.
+
+  /// The name of the message that this one duplicates, or the same name if it isn't a duplicate.
   public var original: MessageName { MessageName(from: from, to: to, kind: kind, number: number) }
 }
 
-/// The reason why a command was refused. `CommandError.sentence(in:)` has the wording.
+/// The reason a command was refused. Use `message(in:)` to describe it to the user.
 public enum CommandError: Error, Equatable, Sendable {
   case isUp(NodeID), isDown(NodeID), isFrozen(NodeID), isNotFrozen(NodeID)
   case clientHasNoDisk(NodeID), clientIsNoNode(NodeID)
@@ -131,10 +165,13 @@ public enum CommandError: Error, Equatable, Sendable {
   case badRequest(String, usages: [String])
   case noSuchParameter(String, known: [String])
   case badValue(parameter: String, Value, range: String)
-  /// The parameter is the number of nodes, and the run has so many.
+
+  /// The parameter sets the number of nodes, which is fixed at the given value for this run.
   case fixedNodeCount(parameter: String, Value)
+
   case fixedAfterStart(parameter: String)
-  /// The run has stopped, because it had grown too large. `usual` has the parameters that were changed, each
-  /// with its usual value.
+
+  /// The run hit its memory limit and stopped. `defaults` lists each modified parameter with its default
+  /// value.
   case runTooLarge(since: Instant, usual: [String])
 }

@@ -1,12 +1,13 @@
 extension CommandError {
-  /// The sentence for readers who have not typed the command themselves, such as readers of the trace. It
-  /// names the command if it would be unclear otherwise: `nothing to drop: ...`.
+  /// Returns the error message for someone who didn't type the command, such as a reader of the trace.
+  ///
+  /// The message names the command if it would otherwise be unclear: `nothing to drop: ...`.
   public func sentence(in roster: Roster, of command: Command) -> String {
     guard case .notInFlight = self else { return sentence(in: roster) }
     return "nothing to \(command.name): \(sentence(in: roster))"
   }
 
-  /// One sentence that says why the command was refused, and often what to do instead.
+  /// Returns one sentence that explains why the command was refused, often with a suggested fix.
   public func sentence(in roster: Roster) -> String {
     func name(_ id: NodeID) -> String { roster.name(id) }
     let text = CommandText(roster: roster)
@@ -17,17 +18,17 @@ extension CommandError {
     case .isNotFrozen(let id): return "\(name(id)) is not frozen"
     case .clientHasNoDisk(let id): return "\(name(id)) is a client and has no disk: use crash \(name(id))"
     case .clientIsNoNode(let id): return "\(name(id)) is a client: choose one of the nodes"
-    case .noTimer(let id, let timer, let running):
-      let list = running.isEmpty ? "none" : running.joined(separator: ", ")
+    case .noTimer(let id, let timer, let runningTimers):
+      let list = runningTimers.isEmpty ? "none" : runningTimers.joined(separator: ", ")
       return "\(name(id)) has no timer \(quotedForMessage(timer)) running (running: \(list))"
     case .nodeOnNoSide(let id): return "\(name(id)) isn't on any side of the partition: add it, or use rest"
     case .sideCount(let count): return "a partition needs 2 to 64 sides, not \(count)"
     case .sameNode(let id): return "a link can't connect \(name(id)) to itself"
     case .notInFlight(let message):
       return "\(text.print(message)) is no longer in flight: it arrived or was lost"
-    case .unknownKind(let kind, let known):
+    case .unknownKind(let kind, let kinds):
       return "no message of kind \(quotedForMessage(kind)) exists here"
-        + didYouMean(kind, among: known) + " (kinds: \(known.joined(separator: ", ")))"
+        + didYouMean(kind, among: kinds) + " (kinds: \(kinds.joined(separator: ", ")))"
     case .alreadyHeld(let message): return "\(text.print(message)) is already held: release it"
     case .notHeld(let message): return "\(text.print(message)) is not held"
     case .alreadyCorrupt(let message): return "\(text.print(message)) is already corrupted"
@@ -36,28 +37,28 @@ extension CommandError {
     case .noTornWrite(let id, let system):
       return "\(system) doesn't model torn writes: use crash \(name(id)), alone or with wipe or unsynced"
     case .badRequest(let words, let usages):
-      let known = usages.isEmpty ? "this system takes none" : "it takes: " + usages.joined(separator: "; ")
-      return "\(quotedForMessage(words)) is not a valid request here; \(known)"
-    case .noSuchParameter(let name, let known):
-      let list = known.isEmpty ? "it has none" : "it has " + known.joined(separator: ", ")
-      return "no setting \(quotedForMessage(name))\(didYouMean(name, among: known)) (\(list))"
+      let hint = usages.isEmpty ? "this system takes none" : "it takes: " + usages.joined(separator: "; ")
+      return "\(quotedForMessage(words)) is not a valid request here; \(hint)"
+    case .noSuchParameter(let name, let names):
+      let list = names.isEmpty ? "it has none" : "it has " + names.joined(separator: ", ")
+      return "no setting \(quotedForMessage(name))\(didYouMean(name, among: names)) (\(list))"
     case .badValue(let parameter, let value, let range):
       return "\(parameter) cannot be \(quotedForMessage(value.description)): it takes \(range)"
     case .fixedNodeCount(let parameter, let value):
       return "\(parameter) is \(value) for this whole run: start a new run to change it"
     case .fixedAfterStart(let parameter):
       return "\(parameter) can't change mid-run: go back to the start and set it there"
-    case .runTooLarge(let stop, let usual):
-      let dials = usual.isEmpty ? "" : ", or set " + usual.joined(separator: " or ")
-      let time = (stop - .zero).roughText
-      return "nothing happens after \(time), because the run became too large: end it earlier" + dials
+    case .runTooLarge(let stopTime, let defaults):
+      let hint = defaults.isEmpty ? "" : ", or set " + defaults.joined(separator: " or ")
+      let time = (stopTime - .zero).roughText
+      return "nothing happens after \(time), because the run became too large: end it earlier" + hint
     }
   }
 }
 
 extension Duration {
-  /// The duration rounded down to its two largest units, such as `1 min 58 s`. Milliseconds appear only
-  /// below one second.
+  /// The duration rounded down to its two largest units, such as `1 min 58 s`. Only durations under a second
+  /// are shown in milliseconds.
   var roughText: String {
     let seconds = inMicroseconds / 1_000_000
     guard seconds > 0 else { return "\(inMicroseconds / 1_000) ms" }

@@ -1,5 +1,5 @@
 extension Command {
-  /// The first word of the command's line.
+  /// The keyword that starts the command's text form, such as `crash`.
   public var name: String {
     switch self {
     case .fault(let fault): fault.name
@@ -36,14 +36,15 @@ extension Fault {
   }
 }
 
-/// Writes commands, one line of text each.
+/// Printing commands and their parts.
 extension CommandText {
+  /// Returns the command as one line of text that `parse` accepts.
   public func print(_ command: Command) -> String {
     let arguments = arguments(of: command)
     return arguments.isEmpty ? command.name : "\(command.name) \(arguments)"
   }
 
-  /// The line without the name of the command.
+  /// Returns everything that follows the command's name.
   func arguments(of command: Command) -> String {
     switch command {
     case .fault(let fault): arguments(of: fault)
@@ -58,7 +59,7 @@ extension CommandText {
   }
 
   public func print(_ id: NodeID) -> String {
-    names.indices.contains(id.index) ? names[id.index] : "node\(id.index)"
+    endpointNames.indices.contains(id.index) ? endpointNames[id.index] : "node\(id.index)"
   }
 
   public func print(_ links: LinkSet) -> String {
@@ -69,18 +70,20 @@ extension CommandText {
     }
   }
 
-  /// A word of a request. It gets quotes if it had some, or if it cannot be read without them.
+  /// Returns a request word, in quotes if it was originally quoted or wouldn't parse without them.
   public func print(_ word: Word) -> String {
-    let isBare = !word.text.isEmpty && word.text.utf8.allSatisfy(CommandText.standsBare)
-    return word.isQuoted || !isBare ? quotedText(word.text) : word.text
-  }
-  /// Whether a byte may be in a word without quotes: printable ASCII except `"`, `#` and `|`.
-  private static func standsBare(_ byte: UInt8) -> Bool {
-    (0x21...0x7E).contains(byte) && byte != 0x22 && byte != 0x23 && byte != 0x7C
+    let canOmitQuotes = !word.text.isEmpty && word.text.utf8.allSatisfy(CommandText.standsBare)
+    return word.isQuoted || !canOmitQuotes ? quotedText(word.text) : word.text
   }
 
-  /// A value in the form that `set` reads back. A number keeps its decimal point, and a text that is not a
-  /// name gets quotes.
+  /// Returns whether a byte is valid in an unquoted word: printable ASCII except space, `"`, `#` and `|`.
+  private static func standsBare(_ byte: UInt8) -> Bool {
+    (UInt8(ascii: "!")...UInt8(ascii: "~")).contains(byte) && byte != UInt8(ascii: "\"")
+      && byte != UInt8(ascii: "#") && byte != UInt8(ascii: "|")
+  }
+
+  /// Returns a value in a form that `set` parses back to the same type. A floating-point number keeps its
+  /// decimal point, and a string is quoted unless it's a plain name.
   public func print(_ value: Value) -> String {
     switch value {
     case .text(let text):
@@ -94,13 +97,13 @@ extension CommandText {
     switch fault {
     case .crash(let id, let kind): print(id) + (kind == .plain ? "" : " \(kind.rawValue)")
     case .restart(let id), .thaw(let id): print(id)
-    case .freeze(let id, let length): print(id) + (length.map { " for \($0.text)" } ?? "")
+    case .freeze(let id, let duration): print(id) + (duration.map { " for \($0.text)" } ?? "")
     case .slow(let id, let times): "\(print(id)) \(times)"
     case .fire(let id, let timer): "\(print(id)) \(timer)"
     case .partition(let sides): sides.map { $0.map(print).joined(separator: " ") }.joined(separator: " | ")
     case .isolate(let ids): ids.map(print).joined(separator: " ")
     case .cut(let links, let kind), .mend(let links, let kind): print(links) + kindText(kind)
-    case .clog(let links, let length): "\(print(links)) for \(length.text)"
+    case .clog(let links, let duration): "\(print(links)) for \(duration.text)"
     case .heal: ""
     case .link(let links, let change): print(links) + print(change)
     case .drop(let message), .duplicate(let message), .hold(let message), .release(let message),
@@ -113,20 +116,22 @@ extension CommandText {
   private func kindText(_ kind: String?) -> String { kind.map { " kind \($0)" } ?? "" }
 
   private func clockText(_ jump: Duration?, _ driftPPM: Int?) -> String {
-    let size = jump.map { $0 < .zero ? " -\((.zero - $0).text)" : " +\($0.text)" } ?? ""
-    return size + (driftPPM.map { " drift \($0)ppm" } ?? "")
+    var text = ""
+    if let jump { text += jump < .zero ? " -\((.zero - jump).text)" : " +\(jump.text)" }
+    if let driftPPM { text += " drift \(driftPPM)ppm" }
+    return text
   }
 
   private func print(_ change: LinkChange) -> String {
     let delay = change.delay.map { " " + delayText($0) } ?? ""
     let loss = change.lossPPM.map { " loss \(percentText(ppm: $0))" } ?? ""
-    let copies = change.duplicatePPM.map { " dup \(percentText(ppm: $0))" } ?? ""
-    let order = change.reorderPPM.map { " reorder \(percentText(ppm: $0))" } ?? ""
-    return delay + loss + copies + order
+    let duplication = change.duplicatePPM.map { " dup \(percentText(ppm: $0))" } ?? ""
+    let reordering = change.reorderPPM.map { " reorder \(percentText(ppm: $0))" } ?? ""
+    return delay + loss + duplication + reordering
   }
 }
 
-/// A delay as the command `link` writes it: `20ms jitter 5ms`.
+/// Formats a delay in the syntax of the `link` command, such as `20ms jitter 5ms`.
 public func delayText(_ delay: Delay) -> String {
   func time(_ microseconds: Int64) -> String { Duration.microseconds(microseconds).text }
   return switch delay {
@@ -139,28 +144,29 @@ public func delayText(_ delay: Delay) -> String {
   }
 }
 
-/// Millionths as an exact decimal number: `0.5`, `2`, `0.000001`.
+/// Formats a number of millionths as an exact decimal, such as `0.5`, `2` or `0.000001`.
 public func decimalText(ppm: Int) -> String {
-  let (whole, rest) = ppm.quotientAndRemainder(dividingBy: 1_000_000)
-  guard rest != 0 else { return String(whole) }
-  var decimals = String(rest + 1_000_000).dropFirst()
+  let (whole, millionths) = ppm.quotientAndRemainder(dividingBy: 1_000_000)
+  guard millionths != 0 else { return String(whole) }
+  var decimals = String(millionths + 1_000_000).dropFirst()
   while decimals.hasSuffix("0") { decimals.removeLast() }
   return "\(whole).\(decimals)"
 }
 
-/// A number with a decimal point and without an exponent. Reading it gives the same number: `0.5`, `2.0`,
-/// `0.000001`.
+/// Formats a number with a decimal point and no exponent, such as `0.5`, `2.0` or `0.000001`. The result
+/// parses back to the same value.
 func decimalText(_ number: Double) -> String {
   let text = number.description
-  guard let mark = text.firstIndex(of: "e"), let exponent = Int(text[text.index(after: mark)...]) else {
+  guard let eIndex = text.firstIndex(of: "e"), let exponent = Int(text[text.index(after: eIndex)...]) else {
     return text
   }
   let sign = text.hasPrefix("-") ? "-" : ""
-  let mantissa = text[..<mark].drop { $0 == "-" }
+  let mantissa = text[..<eIndex].drop { $0 == "-" }
   let digits = mantissa.filter { $0 != "." }
-  let point = (mantissa.firstIndex(of: ".").map { mantissa[..<$0].count } ?? mantissa.count) + exponent
+  let integerDigitCount = mantissa.prefix { $0 != "." }.count
+  let point = integerDigitCount + exponent
   if point <= 0 { return "\(sign)0.\(String(repeating: "0", count: -point))\(digits)" }
-  let whole = digits.prefix(point) + String(repeating: "0", count: max(0, point - digits.count))
-  let rest = digits.dropFirst(point)
-  return "\(sign)\(whole).\(rest.isEmpty ? "0" : String(rest))"
+  let integerPart = digits.prefix(point) + String(repeating: "0", count: max(0, point - digits.count))
+  let fractionPart = digits.dropFirst(point)
+  return "\(sign)\(integerPart).\(fractionPart.isEmpty ? "0" : String(fractionPart))"
 }

@@ -1,23 +1,24 @@
-/// Reads and writes the text of commands, for a run with these nodes, clients and groups. Reading the text of
-/// a command gives the same command: `parse(print(c)) == c`.
+/// Parses and prints commands, using the node, client and group names of one run.
 ///
-/// The same parser reads the commands of keys, the prompt, lessons, scenarios, scripts and recordings. With a
-/// schema, it refuses what the system does not have: parameters, their values, requests, kinds of message and
-/// timers.
+/// Printing and parsing round-trip: `parse(print(c)) == c`. Commands from keys, the prompt, lessons,
+/// scenarios, scripts and recordings all go through this parser. Given a schema, it also rejects parameters,
+/// values, requests, message kinds and timers that the system doesn't define.
 public struct CommandText: Sendable {
   public let roster: Roster
   public let schema: Schema?
-  /// The names of all endpoints, in the order of their ids.
-  let names: [String]
+
+  /// The names of all nodes and clients, indexed by `NodeID`.
+  let endpointNames: [String]
+
   private let ids: [String: NodeID]
   private let groups: [String: [NodeID]]
 
   public init(roster: Roster, schema: Schema? = nil) {
     self.roster = roster
     self.schema = schema
-    names = roster.names
+    endpointNames = roster.names
     var ids: [String: NodeID] = [:]
-    for (index, name) in names.enumerated() where ids[name] == nil { ids[name] = NodeID(index) }
+    for (index, name) in endpointNames.enumerated() where ids[name] == nil { ids[name] = NodeID(index) }
     var groups: [String: [NodeID]] = [:]
     for group in roster.groups { groups[group.name] = group.members.compactMap { ids[$0] } }
     self.ids = ids
@@ -30,54 +31,59 @@ public struct CommandText: Sendable {
     "link", "drop", "duplicate", "hold", "release", "deliver", "corrupt", "clock", "fire", "op", "set",
   ]
 
-  /// The former name of `restore`. Saved recordings contain it, so it's accepted but never offered.
+  /// The old name of `restore`. Saved recordings contain it, so it's accepted but never suggested.
   static let formerRestore = "mend"
 
-  /// Whether a command can start with this word.
+  /// Returns whether a command can start with `word`.
   public static func isCommand(_ word: String) -> Bool { names.contains(word) || word == formerRestore }
 
-  /// Words that cannot be the name of a node, client or group.
+  /// Keywords that can't be used to name a node, client or group.
   public static let reservedNames = ["rest", "all"]
 
-  /// Reads a line with one command, without a time before it.
+  /// Parses a line that contains exactly one command, with no leading time.
   ///
-  /// - Throws: `Diagnostic`, also if the line has several commands because it names a group.
-  public func parse(_ line: String, at number: Int = 1, column: Int = 1) throws(Diagnostic) -> Command {
-    var reader = try TokenReader(line, line: number, column: column)
+  /// - Parameters:
+  ///   - line: The text to parse.
+  ///   - lineNumber: The line number to report in diagnostics.
+  ///   - column: The column at which `line` starts in its source.
+  /// - Throws: A `Diagnostic` if the line is invalid, or if it names a group that expands to several
+  ///   commands.
+  public func parse(_ line: String, at lineNumber: Int = 1, column: Int = 1) throws(Diagnostic) -> Command {
+    var reader = try TokenReader(line, line: lineNumber, column: column)
     return try parseOne(&reader)
   }
 
-  /// What can follow the beginning of a command, in the order in which the grammar looks for it.
+  /// Returns the completions for a partial command, in the order in which the parser tries them.
   public func continuations(after text: String) -> [Continuation] {
     guard var reader = try? TokenReader(text, isUnfinished: true) else { return [] }
     _ = try? parse(&reader)
     return reader.continuations ?? []
   }
 
-  /// Reads one command from the rest of a line.
+  /// Parses the rest of a line as exactly one command.
   public func parseOne(_ reader: inout TokenReader) throws(Diagnostic) -> Command {
     let start = reader
     let commands = try parse(&reader)
     guard commands.count == 1 else {
-      let count = "expected one command, found a group that expands to \(commands.count)"
-      throw start.problem("\(count); name one node", at: start.peek)
+      let message = "expected one command, found a group that expands to \(commands.count)"
+      throw start.problem("\(message); name one node", at: start.peek)
     }
     return commands[0]
   }
 
-  /// Reads the commands of a line, at least one. There are several if a rack or region stands for its nodes.
+  /// Parses a line into one or more commands. A rack or region expands to one command per member.
   public func parseAll(
-    _ line: String, at number: Int = 1, column: Int = 1
+    _ line: String, at lineNumber: Int = 1, column: Int = 1
   ) throws(Diagnostic) -> [Command] {
-    var reader = try TokenReader(line, line: number, column: column)
+    var reader = try TokenReader(line, line: lineNumber, column: column)
     return try parse(&reader)
   }
 
-  /// Reads the commands of the rest of a line, at least one.
+  /// Parses the rest of a line into one or more commands.
   public func parse(_ reader: inout TokenReader) throws(Diagnostic) -> [Command] {
     let start = reader
-    let isFormer = !reader.isAtEnd && reader.take(word: CommandText.formerRestore)
-    let word: String? = isFormer ? "restore" : reader.take(anyOf: CommandText.names)
+    let usesLegacyName = !reader.isAtEnd && reader.take(word: CommandText.formerRestore)
+    let word: String? = usesLegacyName ? "restore" : reader.take(anyOf: CommandText.names)
     guard let name = word else {
       throw reader.unexpected(
         "a command (\(CommandText.names.joined(separator: ", ")))", among: CommandText.names)
@@ -92,11 +98,11 @@ public struct CommandText: Sendable {
     return commands
   }
 
-  /// Reads the name of a message: `n1>user reply#1`, `n1>user reply#1 copy 2`.
+  /// Parses a message name, such as `n1>user reply#1` or `n1>user reply#1 copy 2`.
   public func parseMessage(
-    _ text: String, at number: Int = 1, column: Int = 1
+    _ text: String, at lineNumber: Int = 1, column: Int = 1
   ) throws(Diagnostic) -> MessageName {
-    var reader = try TokenReader(text, line: number, column: column)
+    var reader = try TokenReader(text, line: lineNumber, column: column)
     let start = reader.peek
     let messages = try messages(&reader)
     try reader.expectEnd()
@@ -104,9 +110,10 @@ public struct CommandText: Sendable {
     return messages[0]
   }
 
-  /// Reads the name of one node or client.
-  public func parseNode(_ text: String, at number: Int = 1, column: Int = 1) throws(Diagnostic) -> NodeID {
-    var reader = try TokenReader(text, line: number, column: column)
+  /// Parses the name of one node or client.
+  public func parseNode(_ text: String, at lineNumber: Int = 1, column: Int = 1) throws(Diagnostic) -> NodeID
+  {
+    var reader = try TokenReader(text, line: lineNumber, column: column)
     let id = try node(&reader)
     try reader.expectEnd()
     return id
@@ -116,57 +123,60 @@ public struct CommandText: Sendable {
 // MARK: - Names
 
 extension CommandText {
-  /// All names that are allowed where nodes are expected.
-  private var known: [String] { names + roster.groups.map(\.name) }
+  /// Every name that's accepted where a node or group is expected.
+  private var known: [String] { endpointNames + roster.groups.map(\.name) }
 
   func id(named name: String) -> NodeID? { ids[name] }
 
-  func noNode(_ token: Token, _ reader: TokenReader, of known: [String]) -> Diagnostic {
-    reader.unexpected("a node (\(listed(known)))", at: token, among: known)
+  func noNode(_ token: Token, _ reader: TokenReader, of candidates: [String]) -> Diagnostic {
+    reader.unexpected("a node (\(listed(candidates)))", at: token, among: candidates)
   }
 
-  /// Reads one endpoint.
+  /// Parses the name of one node or client.
   func node(_ reader: inout TokenReader) throws(Diagnostic) -> NodeID {
-    reader.offer(words: names)
-    let token = try reader.bare("a node (\(listed(names)))")
-    guard let id = ids[token.text] else { throw noNode(token, reader, of: names) }
+    reader.offer(words: endpointNames)
+    let token = try reader.bare("a node (\(listed(endpointNames)))")
+    guard let id = ids[token.text] else { throw noNode(token, reader, of: endpointNames) }
     return id
   }
 
-  /// Reads one endpoint, or a group, which stands for all its members.
+  /// Parses the name of a node, client or group. A group expands to its members.
   func nodes(_ reader: inout TokenReader) throws(Diagnostic) -> [NodeID] {
     reader.offer(words: known)
     let token = try reader.bare("a node (\(listed(known)))")
     return try nodes(named: token.text, token, reader)
   }
+
   func nodes(named name: String, _ token: Token, _ reader: TokenReader) throws(Diagnostic) -> [NodeID] {
     if let id = ids[name] { return [id] }
     guard let members = groups[name] else {
-      let near = didYouMean(name, among: known)
+      let suggestion = didYouMean(name, among: known)
       let found = quotedForMessage(token.text)
-      throw reader.problem("expected a node (\(listed(known))), found \(found)\(near)", at: token)
+      throw reader.problem("expected a node (\(listed(known))), found \(found)\(suggestion)", at: token)
     }
     return members
   }
 
-  /// Reads a link, both directions of it, or all links. A group stands for the links of all its members.
+  /// Parses a one-way link (`n1>n2`), a two-way link (`n1-n2`) or `all`. A group expands to its members'
+  /// links.
   func links(_ reader: inout TokenReader) throws(Diagnostic) -> [LinkSet] {
     let expected = "a link such as \(exampleLink), or all"
     reader.offer(words: everyLink + ["all"])
     let token = try reader.bare(expected)
     if token.text == "all" { return [.all] }
-    guard let sign = token.text.firstIndex(where: { $0 == ">" || $0 == "-" }) else {
+    guard let separator = token.text.firstIndex(where: { $0 == ">" || $0 == "-" }) else {
       throw reader.unexpected(expected, at: token)
     }
-    let isOneWay = token.text[sign] == ">"
-    let from = try nodes(named: String(token.text[..<sign]), token, reader)
-    let to = try nodes(named: String(token.text[token.text.index(after: sign)...]), token, reader)
+    let isOneWay = token.text[separator] == ">"
+    let senders = try nodes(named: String(token.text[..<separator]), token, reader)
+    let receivers = try nodes(named: String(token.text[token.text.index(after: separator)...]), token, reader)
     var links: [LinkSet] = []
-    for a in from {
-      for b in to where a != b {
+    for a in senders {
+      for b in receivers where a != b {
         if isOneWay {
           links.append(.one(from: a, to: b))
-        } else if !(b < a && from.contains(b) && to.contains(a)) {
+        } else if !(b < a && senders.contains(b) && receivers.contains(a)) {
+          // If the two groups overlap, the condition skips `b-a`, which is the same link as `a-b`.
           links.append(.both(a, b))
         }
       }
@@ -177,34 +187,39 @@ extension CommandText {
     }
     return links
   }
+
   private var everyLink: [String] {
     roster.nodes.flatMap { a in roster.nodes.filter { $0 != a }.map { "\(a)>\($0)" } }
   }
-  private var exampleLink: String { names.count >= 2 ? "\(names[0])>\(names[1])" : "n1>n2" }
 
-  /// Reads the name of a message. A group stands for the messages from or to each of its members.
+  private var exampleLink: String {
+    endpointNames.count >= 2 ? "\(endpointNames[0])>\(endpointNames[1])" : "n1>n2"
+  }
+
+  /// Parses a message name. A group at either end expands to one name per member.
   func messages(_ reader: inout TokenReader) throws(Diagnostic) -> [MessageName] {
     let expected = "a message such as \(exampleLink) reply#1"
     reader.offer(.messageInFlight)
     let token = try reader.bare(expected)
-    let ends = token.text.split(separator: ">", omittingEmptySubsequences: false)
-    guard ends.count == 2 else { throw reader.unexpected(expected, at: token) }
-    let from = try nodes(named: String(ends[0]), token, reader)
-    let to = try nodes(named: String(ends[1]), token, reader)
+    let endpoints = token.text.split(separator: ">", omittingEmptySubsequences: false)
+    guard endpoints.count == 2 else { throw reader.unexpected(expected, at: token) }
+    let senders = try nodes(named: String(endpoints[0]), token, reader)
+    let receivers = try nodes(named: String(endpoints[1]), token, reader)
     let (kind, number) = try numberedKind(&reader)
-    let copy =
-      // Most messages have no copies, so the word is not offered.
-      !reader.isAtEnd && reader.take(word: "copy")
-      ? try reader.integer("the number of the copy", in: 1...1_000_000) : nil
-    let isGroup = from.count > 1 || to.count > 1
-    return from.flatMap { sender in
-      to.filter { !isGroup || $0 != sender }.map { receiver in
+    var copy: Int?
+    // Most messages have no duplicates, so don't suggest `copy` at the end of the line.
+    if !reader.isAtEnd, reader.take(word: "copy") {
+      copy = try reader.integer("the number of the copy", in: 1...1_000_000)
+    }
+    let isGroup = senders.count > 1 || receivers.count > 1
+    return senders.flatMap { sender in
+      receivers.filter { !isGroup || $0 != sender }.map { receiver in
         MessageName(from: sender, to: receiver, kind: kind, number: number, copy: copy)
       }
     }
   }
 
-  /// Reads the kind and number of a message: `reply#1`, or `reply 1` as older texts have it.
+  /// Parses a message's kind and number: `reply#1`, or the legacy form `reply 1`.
   private func numberedKind(_ reader: inout TokenReader) throws(Diagnostic) -> (kind: String, number: Int) {
     reader.splitNumber()
     let kind = try kindOfMessage(&reader)
@@ -213,10 +228,10 @@ extension CommandText {
 
   func kindOfMessage(_ reader: inout TokenReader) throws(Diagnostic) -> String {
     let kinds = schema?.allMessageKinds ?? []
-    let what = kinds.isEmpty ? "a kind of message" : "a kind of message (\(listed(kinds)))"
-    let kind = try reader.name(what, among: kinds)
+    let expected = kinds.isEmpty ? "a kind of message" : "a kind of message (\(listed(kinds)))"
+    let kind = try reader.name(expected, among: kinds)
     guard kinds.isEmpty || kinds.contains(kind.text) else {
-      throw reader.unexpected(what, at: kind, among: kinds)
+      throw reader.unexpected(expected, at: kind, among: kinds)
     }
     return kind.text
   }

@@ -1,70 +1,82 @@
-/// An error in a text, with its place: `line:column: message`. The message says what was found and expected.
+/// A parse error and its location, printed as `line:column: message`.
 public struct Diagnostic: Error, Equatable, Sendable, CustomStringConvertible {
-  /// The place of the error, counted from 1. Columns count characters.
+  /// The 1-based line number.
   public var line: Int
+
+  /// The 1-based column, counted in characters.
   public var column: Int
+
+  /// What the parser expected and what it found instead.
   public var message: String
+
   public init(line: Int, column: Int, _ message: String) {
     self.line = line
     self.column = column
     self.message = message
   }
+
   public var description: String { "\(line):\(column): \(message)" }
 }
 
-/// Returns `; did you mean "X"?` with the known name nearest to `word`, or an empty text if none is near.
-public func didYouMean(_ word: String, among known: [String]) -> String {
-  guard word.unicodeScalars.count <= 64 else { return "" }
+/// Returns `; did you mean "X"?` for the candidate closest to `word`, or an empty string if none is close.
+public func didYouMean(_ word: String, among candidates: [String]) -> String {
+  guard word.unicodeScalars.count <= maxComparedLength else { return "" }
   let limit = max(1, word.unicodeScalars.count / 3)
   var best: (distance: Int, name: String)?
-  for name in known {
+  for name in candidates {
     let distance = editDistance(word.lowercased(), name.lowercased())
-    if distance <= limit, best.map({ distance < $0.distance }) ?? true { best = (distance, name) }
+    if distance <= limit, distance < best?.distance ?? .max { best = (distance, name) }
   }
   if best == nil, word.count >= 3,
-    let name = known.first(where: { $0.lowercased().hasPrefix(word.lowercased()) })
+    let name = candidates.first(where: { $0.lowercased().hasPrefix(word.lowercased()) })
   {
     best = (limit, name)
   }
   return best.map { "; did you mean \"\($0.name)\"?" } ?? ""
 }
 
-/// The number of edits between two words. An edit inserts, deletes or replaces a character, or swaps two
-/// neighbours. The result is 64 if the words differ and one has more than 64 scalars.
+/// The length limit for typo suggestions, in Unicode scalars. Computing the edit distance is quadratic.
+private let maxComparedLength = 64
+
+/// Returns the number of insertions, deletions, substitutions and adjacent swaps that turn `a` into `b`.
+///
+/// If the strings differ and either is longer than `maxComparedLength`, the result is `maxComparedLength`.
 func editDistance(_ a: String, _ b: String) -> Int {
   let a = Array(a.unicodeScalars)
   let b = Array(b.unicodeScalars)
-  guard a.count <= 64, b.count <= 64 else { return a == b ? 0 : 64 }
-  var beforeLast: [Int] = []
-  var last = Array(0...b.count)
+  guard a.count <= maxComparedLength, b.count <= maxComparedLength else {
+    return a == b ? 0 : maxComparedLength
+  }
+  var twoRowsBack: [Int] = []
+  var previousRow = Array(0...b.count)
   for (i, x) in a.enumerated() {
     var row = [i + 1]
     for (j, y) in b.enumerated() {
-      var best = min(last[j + 1] + 1, row[j] + 1, last[j] + (x == y ? 0 : 1))
-      if i > 0, j > 0, x == b[j - 1], a[i - 1] == y { best = min(best, beforeLast[j - 1] + 1) }
+      var best = min(previousRow[j + 1] + 1, row[j] + 1, previousRow[j] + (x == y ? 0 : 1))
+      if i > 0, j > 0, x == b[j - 1], a[i - 1] == y { best = min(best, twoRowsBack[j - 1] + 1) }
       row.append(best)
     }
-    beforeLast = last
-    last = row
+    twoRowsBack = previousRow
+    previousRow = row
   }
-  return last[b.count]
+  return previousRow[b.count]
 }
 
-/// Quotes a text from outside for an error message. It keeps 40 scalars at most, and writes `?` for
-/// characters that could control the terminal.
+/// Quotes untrusted text for an error message. Truncates it to 40 Unicode scalars, and replaces characters
+/// that could control the terminal with `?`.
 public func quotedForMessage(_ text: some StringProtocol) -> String {
-  var out = "\""
+  var result = "\""
   for (index, scalar) in text.unicodeScalars.enumerated() {
-    if index == 40 { return out + "...\"" }
-    out.unicodeScalars.append(isForbiddenInText(scalar) ? "?" : scalar)
+    if index == 40 { return result + "...\"" }
+    result.unicodeScalars.append(isForbiddenInText(scalar) ? "?" : scalar)
   }
-  return out + "\""
+  return result + "\""
 }
 
-/// Whether a scalar is forbidden in texts, because a terminal could obey it or because it is invisible.
+/// Returns whether a scalar is banned from input because it's invisible or could control the terminal.
 ///
-/// These are control characters (also the tab), line and paragraph separators, direction marks, zero-width
-/// formatting characters and tags.
+/// This covers control characters (including tab), line and paragraph separators, bidirectional marks,
+/// zero-width formatting characters and tag characters.
 public func isForbiddenInText(_ scalar: Unicode.Scalar) -> Bool {
   switch scalar.value {
   case 0x20..<0x7F: false

@@ -1,6 +1,6 @@
-/// Reads faults: the part of a line after the name of the command.
+/// Parsing the arguments of fault commands.
 extension CommandText {
-  /// Reads the faults of one line. There is one for each node or link that a group stands for.
+  /// Parses the arguments of the command `name`. A group expands to one fault per node or link.
   func faults(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) -> [Fault] {
     switch name {
     case "partition": return [try partition(&reader)]
@@ -17,9 +17,9 @@ extension CommandText {
     case "clog":
       let links = try links(&reader)
       try reader.expect(word: "for")
-      let length = try reader.time("a time such as 3s")
+      let duration = try reader.time("a time such as 3s")
       try reader.expectEnd()
-      return links.map { .clog($0, for: length) }
+      return links.map { .clog($0, for: duration) }
     case "link":
       let links = try links(&reader)
       let change = try linkChange(&reader)
@@ -60,7 +60,8 @@ extension CommandText {
       let kinds = CrashKind.allCases.filter { $0 != .plain }.map(\.rawValue)
       let token = reader.peek
       reader.offer(words: kinds.filter { $0 != CrashKind.torn.rawValue || schema?.hasTornWrite != false })
-      let kind = (token == nil ? nil : reader.take(anyOf: kinds)).flatMap(CrashKind.init) ?? .plain
+      let word = reader.isAtEnd ? nil : reader.take(anyOf: kinds)
+      let kind = word.flatMap(CrashKind.init) ?? .plain
       if kind == .torn, let schema, !schema.hasTornWrite, let node = nodes.first {
         throw refusal(.noTornWrite(node, system: schema.description.name), at: token, reader)
       }
@@ -73,9 +74,9 @@ extension CommandText {
       try reader.expectEnd()
       return nodes.map { .thaw($0) }
     case "freeze":
-      let length = reader.take(word: "for") ? try reader.time("a time such as 3s") : nil
-      try reader.expectEnd(or: length == nil ? ["for"] : [])
-      return nodes.map { .freeze($0, for: length) }
+      let duration = reader.take(word: "for") ? try reader.time("a time such as 3s") : nil
+      try reader.expectEnd(or: duration == nil ? ["for"] : [])
+      return nodes.map { .freeze($0, for: duration) }
     case "slow":
       reader.offer(words: ["10", "1"])
       let times = try reader.integer("how many times slower,", in: 1...10_000)
@@ -90,7 +91,8 @@ extension CommandText {
     }
   }
 
-  /// An error for a fault that the system never allows. So the text is refused before the command is given.
+  /// Reports a fault that the system doesn't support as a parse error, so it's caught before the command
+  /// runs.
   private func refusal(_ error: CommandError, at token: Token?, _ reader: TokenReader) -> Diagnostic {
     reader.problem(error.sentence(in: roster), at: token)
   }
@@ -108,7 +110,7 @@ extension CommandText {
     return token.text
   }
 
-  /// Reads the change of a clock: `+400ms`, `-2s drift 50ppm`, `drift -50ppm`.
+  /// Parses a clock change, such as `+400ms`, `-2s drift 50ppm` or `drift -50ppm`.
   private func clockChange(
     _ reader: inout TokenReader
   ) throws(Diagnostic) -> (jump: Duration?, driftPPM: Int?) {
@@ -120,8 +122,8 @@ extension CommandText {
         throw reader.unexpected(expected, among: ["drift"])
       }
       _ = reader.take()
-      let size = try reader.time(token.text.dropFirst(), of: token, expected)
-      jump = sign == "-" ? .zero - size : size
+      let magnitude = try reader.time(token.text.dropFirst(), of: token, expected)
+      jump = sign == "-" ? .zero - magnitude : magnitude
     }
     guard reader.take(word: "drift") else {
       if jump == nil { throw reader.unexpected("a signed jump such as +400ms, or drift") }
@@ -139,16 +141,16 @@ extension CommandText {
     return (jump, isNegative ? -rate : rate)
   }
 
-  /// Reads the changes of a link, at least one: `200ms jitter 5ms loss 1% dup 1% reorder 5%`,
+  /// Parses one or more link settings, such as `200ms jitter 5ms loss 1% dup 1% reorder 5%` or
   /// `uniform 5ms 15ms`.
   private func linkChange(_ reader: inout TokenReader) throws(Diagnostic) -> LinkChange {
     var change = LinkChange()
-    let shares = ["loss", "dup", "reorder"]
+    let rateNames = ["loss", "dup", "reorder"]
     reader.offer(words: ["uniform"] + CommandText.tailedDelays)
-    if let token = reader.peek, !shares.contains(token.text) { change.delay = try delay(&reader) }
-    var left = shares
-    while let name = reader.take(anyOf: left) {
-      left.removeAll { $0 == name }
+    if let token = reader.peek, !rateNames.contains(token.text) { change.delay = try delay(&reader) }
+    var unusedRateNames = rateNames
+    while let name = reader.take(anyOf: unusedRateNames) {
+      unusedRateNames.removeAll { $0 == name }
       let ppm = try reader.percent()
       switch name {
       case "loss": change.lossPPM = ppm
@@ -159,7 +161,7 @@ extension CommandText {
     guard change != LinkChange() else {
       throw reader.unexpected("a delay such as 20ms, or loss, dup or reorder")
     }
-    try reader.expectEnd(or: left)
+    try reader.expectEnd(or: unusedRateNames)
     return change
   }
 
@@ -185,14 +187,15 @@ extension CommandText {
     return .jitter(base: base, spread: try reader.time("a jitter such as 5ms").inMicroseconds)
   }
 
-  /// The names of the distributions whose delays have no upper bound.
+  /// The names of the delay distributions that have no upper bound.
   static let tailedDelays = ["exponential", "lognormal", "pareto"]
-  /// The words that can follow a link in a command.
+
+  /// The keywords that can follow a link in a command.
   public static let linkWords =
     ["kind", "for", "jitter", "uniform"] + tailedDelays + ["sigma", "alpha", "loss", "dup", "reorder"]
 
-  /// Reads what follows the name of such a distribution: `10ms` for `exponential`, `10ms sigma 0.5` for
-  /// `lognormal`, `1ms alpha 2.5` for `pareto`.
+  /// Parses the parameters of an unbounded distribution: `10ms` for `exponential`, `10ms sigma 0.5` for
+  /// `lognormal`, or `1ms alpha 2.5` for `pareto`.
   private func tailedDelay(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) -> Delay {
     switch name {
     case "exponential": return .exponential(mean: try reader.time("the mean such as 10ms").inMicroseconds)
@@ -214,12 +217,13 @@ extension CommandText {
   /// The maximum number of names in a partition. A node on two sides counts twice.
   static let longestPartition = 1_000
 
-  /// Reads a partition: `n1 west | n2 n3 east`. `rest` stands for all nodes that are not named. A client that
-  /// is not named is on the side of the node that it is near.
+  /// Parses a partition, such as `n1 west | n2 n3 east`.
+  ///
+  /// `rest` expands to all unlisted nodes. An unlisted client joins the side of the node it's near.
   private func partition(_ reader: inout TokenReader) throws(Diagnostic) -> Fault {
     var sides: [[NodeID]] = [[]]
     var rest: (side: Int, token: Token)?
-    var count = 0
+    var nameCount = 0
     while let token = reader.peek {
       if reader.takeBar() {
         guard sides[sides.count - 1] != [] || rest?.side == sides.count - 1 else {
@@ -232,14 +236,15 @@ extension CommandText {
       } else {
         let members = try nodes(&reader)
         for id in members where !sides[sides.count - 1].contains(id) { sides[sides.count - 1].append(id) }
-        count += members.count
-        guard count <= CommandText.longestPartition else {
+        nameCount += members.count
+        guard nameCount <= CommandText.longestPartition else {
           throw reader.problem("a partition can list up to \(CommandText.longestPartition) names", at: token)
         }
       }
     }
-    let named = Set(sides.joined())
-    reader.offer(words: names.enumerated().filter { !named.contains(NodeID($0.offset)) }.map(\.element))
+    let listedIDs = Set(sides.joined())
+    let unlistedNames = endpointNames.enumerated().filter { !listedIDs.contains(NodeID($0.offset)) }
+    reader.offer(words: unlistedNames.map(\.element))
     reader.offer(words: ["|", "rest"])
     guard sides.count >= 2 else { throw reader.unexpected("| and another side") }
     guard sides[sides.count - 1] != [] || rest?.side == sides.count - 1 else {
@@ -248,41 +253,41 @@ extension CommandText {
     return .partition(try completed(sides, rest: rest, reader))
   }
 
-  /// Reads the nodes, clients and groups to isolate. They can still reach each other afterward.
+  /// Parses the nodes, clients and groups to isolate. They can still reach each other afterward.
   private func isolation(_ reader: inout TokenReader) throws(Diagnostic) -> Fault {
     let token = reader.peek
-    var inside: [NodeID] = []
+    var targets: [NodeID] = []
     repeat {
-      for id in try nodes(&reader) where !inside.contains(id) { inside.append(id) }
+      for id in try nodes(&reader) where !targets.contains(id) { targets.append(id) }
     } while reader.peek != nil
-    guard !inside.isEmpty else { throw reader.problem("this group has no members to isolate", at: token) }
-    guard roster.nodes.indices.contains(where: { !inside.contains(NodeID($0)) }) else {
+    guard !targets.isEmpty else { throw reader.problem("this group has no members to isolate", at: token) }
+    guard roster.nodes.indices.contains(where: { !targets.contains(NodeID($0)) }) else {
       throw reader.problem("there is no other node to isolate this one from", at: token)
     }
-    return .isolate(inside)
+    return .isolate(targets)
   }
 
-  /// Puts every endpoint on a side: nodes that are not named where `rest` stands, and clients with the node
-  /// that they are near.
+  /// Adds the unlisted endpoints to a partition. Nodes go to the side that says `rest`, and each client joins
+  /// the node it's near.
   private func completed(
-    _ written: [[NodeID]], rest: (side: Int, token: Token)?, _ reader: TokenReader
+    _ listedSides: [[NodeID]], rest: (side: Int, token: Token)?, _ reader: TokenReader
   ) throws(Diagnostic) -> [[NodeID]] {
-    var sides = written
-    var isNamed = Array(repeating: false, count: names.count)
-    for id in written.joined() { isNamed[id.index] = true }
-    let unnamed = roster.nodes.indices.filter { !isNamed[$0] }
+    var sides = listedSides
+    var isListed = Array(repeating: false, count: endpointNames.count)
+    for id in listedSides.joined() { isListed[id.index] = true }
+    let unlistedNodes = roster.nodes.indices.filter { !isListed[$0] }
     if let rest {
-      sides[rest.side] += unnamed.map(NodeID.init)
+      sides[rest.side] += unlistedNodes.map(NodeID.init)
       if sides[rest.side].isEmpty {
         throw reader.problem("\"rest\" is empty here: every node is already listed", at: rest.token)
       }
-    } else if let first = unnamed.first {
+    } else if let first = unlistedNodes.first {
       let hint = "add it, or use rest for all the remaining nodes"
-      throw reader.problem("\(names[first]) isn't on any side; \(hint)", at: nil)
+      throw reader.problem("\(endpointNames[first]) isn't on any side; \(hint)", at: nil)
     }
-    for (offset, client) in roster.clients.enumerated() where !isNamed[roster.nodes.count + offset] {
-      guard let near = id(named: client.near) else { continue }
-      for side in sides.indices where sides[side].contains(near) {
+    for (offset, client) in roster.clients.enumerated() where !isListed[roster.nodes.count + offset] {
+      guard let homeNode = id(named: client.near) else { continue }
+      for side in sides.indices where sides[side].contains(homeNode) {
         sides[side].append(NodeID(roster.nodes.count + offset))
       }
     }

@@ -1,28 +1,32 @@
-/// One token of a line, with its place.
+/// A token in a line of text, with its location.
 public struct Token: Equatable, Sendable {
   public enum Kind: Sendable { case bare, quoted, bar }
   public let kind: Kind
-  /// The text of the token. For a quoted token, it has no quotes and no backslashes before quotes.
+
+  /// The token's text. For a quoted token, the quotes are removed and escapes are resolved.
   public let text: String
-  /// The column of the first character, counted from 1.
+
+  /// The 1-based column of the token's first character.
   public let column: Int
 
-  /// The token as it has to be written in a line.
+  /// The token as it would appear in source text, with quotes and escapes.
   public var source: String { kind == .quoted ? quotedText(text) : text }
 }
 
-/// The text between quotes, with a backslash before each quote and backslash.
+/// Returns `text` in double quotes, with quotes and backslashes escaped.
 public func quotedText(_ text: String) -> String {
-  var out = "\""
+  var result = "\""
   for character in text {
-    if character == "\"" || character == "\\" { out.append("\\") }
-    out.append(character)
+    if character == "\"" || character == "\\" { result.append("\\") }
+    result.append(character)
   }
-  return out + "\""
+  return result + "\""
 }
 
-/// Splits a line into tokens. Blanks separate tokens, `|` is a token of its own, and `"..."` is a quoted
-/// text. `#` begins a comment, except in the name of a message such as `reply#1`.
+/// Splits a line into tokens.
+///
+/// Spaces and tabs separate tokens, `|` is always its own token, and `"..."` is a string. `#` starts a
+/// comment, except inside a message name such as `reply#1`.
 struct Lexer {
   /// The maximum length of a line, in bytes.
   static let longestLine = 65_536
@@ -31,25 +35,27 @@ struct Lexer {
   private var column: Int
   private var rest: Substring
   private(set) var tokens: [Token] = []
-  /// The column after the last token.
+
+  /// The column just past the last token.
   private(set) var end: Int
 
-  /// Splits a line into tokens.
+  /// Tokenizes `text`, which starts at the given line and column of its source.
   ///
-  /// - Throws: `Diagnostic` for a forbidden character, a quoted text without its end, or a line over 64 KiB.
+  /// - Throws: A `Diagnostic` for a forbidden character, a malformed string, or a line longer than 64 KiB.
   init(_ text: String, line: Int, column: Int) throws(Diagnostic) {
     self.line = line
     self.column = column
     end = column
     rest = text[...]
-    let bytes = text.utf8.count
-    guard bytes <= Lexer.longestLine else {
+    let byteCount = text.utf8.count
+    guard byteCount <= Lexer.longestLine else {
       throw Diagnostic(
-        line: line, column: column, "the line has \(bytes) bytes; the limit is \(Lexer.longestLine)")
+        line: line, column: column, "the line has \(byteCount) bytes; the limit is \(Lexer.longestLine)")
     }
     while try readToken() {}
   }
 
+  /// Reads the next token. Returns false at the end of the line or the start of a comment.
   private mutating func readToken() throws(Diagnostic) -> Bool {
     while let first = rest.first, first == " " || first == "\t" { advance() }
     guard let first = rest.first, first != "#" else { return false }
@@ -70,37 +76,40 @@ struct Lexer {
   }
 
   private mutating func readBare() throws(Diagnostic) {
-    let start = column
-    let from = rest.startIndex
+    let startColumn = column
+    let startIndex = rest.startIndex
     while let next = rest.first, !" \t|".contains(next) {
-      if next == "#", !isNumberSign(after: rest.base[from..<rest.startIndex]) { break }
+      if next == "#", !isNumberSign(after: rest.base[startIndex..<rest.startIndex]) { break }
       guard next != "\"" else {
-        throw problem("expected a space before the opening quote", after: rest.base[from..<rest.startIndex])
+        throw problem(
+          "expected a space before the opening quote", after: rest.base[startIndex..<rest.startIndex])
       }
       guard let byte = next.asciiValue, (0x21...0x7E).contains(byte) else {
         throw stray(next, "unquoted words can only use a-z, A-Z, 0-9 and punctuation; put it in quotes")
       }
       advance()
     }
-    tokens.append(Token(kind: .bare, text: String(rest.base[from..<rest.startIndex]), column: start))
+    tokens.append(
+      Token(kind: .bare, text: String(rest.base[startIndex..<rest.startIndex]), column: startColumn))
   }
 
-  /// Whether the next character, a `#`, stands between a name and a number.
+  /// Returns whether the upcoming `#` joins a name to a number, rather than starting a comment.
   private func isNumberSign(after word: Substring) -> Bool {
-    isName(word) && rest.dropFirst().first.map { ("0"..."9").contains($0) } == true
+    guard isName(word), let next = rest.dropFirst().first else { return false }
+    return ("0"..."9").contains(next)
   }
 
   private mutating func readQuoted() throws(Diagnostic) {
-    let start = column
+    let startColumn = column
     var text = ""
     advance()
     while let next = rest.first {
       if next == "\"" {
         advance()
-        guard rest.first.map({ " \t|#".contains($0) }) ?? true else {
+        if let following = rest.first, !" \t|#".contains(following) {
           throw problem("expected a space after the closing quote", after: rest.prefix(1))
         }
-        tokens.append(Token(kind: .quoted, text: text, column: start))
+        tokens.append(Token(kind: .quoted, text: text, column: startColumn))
         return
       }
       if next == "\\" {
@@ -109,14 +118,14 @@ struct Lexer {
           throw problem("a backslash must be followed by \\ or \"", after: rest.prefix(1))
         }
       }
-      guard let kept = rest.first, !kept.unicodeScalars.contains(where: isForbiddenInText) else {
+      guard let character = rest.first, !character.unicodeScalars.contains(where: isForbiddenInText) else {
         throw stray(next, "a string can only contain printable characters")
       }
-      text.append(kept)
+      text.append(character)
       advance()
     }
     throw Diagnostic(
-      line: line, column: start, "expected \" at the end of the string, found the end of the line")
+      line: line, column: startColumn, "expected \" at the end of the string, found the end of the line")
   }
 
   private func stray(_ character: Character, _ rule: String) -> Diagnostic {
@@ -124,13 +133,14 @@ struct Lexer {
     let name = forbidden.map(scalarName) ?? quotedForMessage(String(character))
     return Diagnostic(line: line, column: column, "found \(name); \(rule)")
   }
+
   private func problem(_ rule: String, after text: some StringProtocol) -> Diagnostic {
     let found = text.isEmpty ? "the end of the line" : quotedForMessage(text)
     return Diagnostic(line: line, column: column, "\(rule), found \(found)")
   }
 }
 
-/// The name of a scalar that cannot be shown, such as `the character U+001B`.
+/// Describes an unprintable scalar by its code point, such as `the character U+001B`.
 public func scalarName(_ scalar: Unicode.Scalar) -> String {
   let digits = String(scalar.value, radix: 16, uppercase: true)
   return "the character U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits

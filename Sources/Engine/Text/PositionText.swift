@@ -1,23 +1,26 @@
 extension TokenReader {
-  /// Reads a position in a run: `4s` is after all events of that instant, and `4s/2` after its first two
-  /// events. The word `at` may stand before it.
+  /// Parses a position in a run, optionally preceded by `at`.
+  ///
+  /// `4s` means after all events at that instant, and `4s/2` means after the first two.
   public mutating func position() throws(Diagnostic) -> Position {
     let expected = "a time in the run such as 4s or 4s/2"
     _ = take(word: "at")
     let token = try bare(expected)
     let text = token.text
-    guard let slash = text.lastIndex(of: "/"), text[..<slash].last?.isLetter ?? false else {
+    // A slash that follows a digit belongs to a fraction, as in `1/2s`.
+    guard let slash = text.lastIndex(of: "/"), text[..<slash].last?.isLetter == true else {
       return Position(.zero + (try time(text[...], of: token, expected)))
     }
     let instant = Instant.zero + (try time(text[..<slash], of: token, expected))
-    let words = "\(expected), its events from 0 to 1000000000"
-    let events = try integer(text[text.index(after: slash)...], of: token, words, in: 0...1_000_000_000)
+    let expectedCount = "\(expected), its events from 0 to 1000000000"
+    let events = try integer(
+      text[text.index(after: slash)...], of: token, expectedCount, in: 0...1_000_000_000)
     return Position(instant, events: events)
   }
 }
 
 extension Position {
-  /// Reads a text such as `4s`, `4s/2` or `at 4s`.
+  /// Parses a position such as `4s`, `4s/2` or `at 4s`.
   public init(parsing text: String, line: Int = 1, column: Int = 1) throws(Diagnostic) {
     var reader = try TokenReader(text, line: line, column: column)
     self = try reader.position()

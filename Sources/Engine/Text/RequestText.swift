@@ -1,9 +1,12 @@
-/// Reads the commands `op` and `set`, with the requests and parameters of the system.
+/// Parsing the `op` and `set` commands, which depend on the system's requests and parameters.
 extension CommandText {
-  /// The maximum number of words in a request, and of characters in one word.
+  /// The maximum number of words in a request.
   static let mostWords = 64
+
+  /// The maximum length of a word, in characters.
   static let longestWord = 1_000
 
+  /// Parses the arguments of `op`: a client or node, followed by a request.
   func call(_ reader: inout TokenReader) throws(Diagnostic) -> Command {
     let id = try node(&reader)
     let kinds = schema?.requests.map(\.kind) ?? []
@@ -11,8 +14,8 @@ extension CommandText {
     reader.offer(words: kinds)
     let kind = try reader.name(expected, among: kinds)
     if let schema, !kinds.contains(kind.text) {
-      let none = "no request: \(schema.description.name) has none"
-      throw reader.unexpected(kinds.isEmpty ? none : expected, at: kind, among: kinds)
+      let expectedNothing = "no request: \(schema.description.name) has none"
+      throw reader.unexpected(kinds.isEmpty ? expectedNothing : expected, at: kind, among: kinds)
     }
     var words = [Word(kind.text)]
     while let token = reader.peek {
@@ -32,45 +35,48 @@ extension CommandText {
     return .call(id, words)
   }
 
-  /// Compares the number of words with the usages of their kind of request. In a usage, `[X]` is optional,
-  /// and `X...` can be repeated.
+  /// Checks the number of arguments against the request's usages, in which `[X]` is optional and `X...` can
+  /// repeat.
   private func checkCount(_ words: [Word], _ kind: Token, _ reader: TokenReader) throws(Diagnostic) {
     guard let schema else { return }
     let usages = schema.requests.filter { $0.kind == kind.text }
-    let fits = usages.contains { usage in
-      let least = usage.arguments.count { !$0.hasPrefix("[") }
-      let most = usage.arguments.contains { $0.contains("...") } ? Int.max : usage.arguments.count
-      return (least...max(least, most)).contains(words.count - 1)
+    let matchesUsage = usages.contains { usage in
+      let minCount = usage.arguments.count { !$0.hasPrefix("[") }
+      let maxCount = usage.arguments.contains { $0.contains("...") } ? Int.max : usage.arguments.count
+      return (minCount...max(minCount, maxCount)).contains(words.count - 1)
     }
-    guard !fits else { return }
+    guard !matchesUsage else { return }
     let usage = usages.map(\.text).joined(separator: " or ")
     let found = words.dropFirst().isEmpty ? "no argument" : counted(words.count - 1, "argument")
     throw reader.problem("expected \(usage), found \(found)", at: kind)
   }
+
   private func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
 
+  /// Parses the arguments of `set`: a parameter name and a value.
   func setting(_ reader: inout TokenReader) throws(Diagnostic) -> Command {
     reader.offer(.parameter)
-    let general = ParameterSchema.scheduling(isManual: false)
-    if reader.take(word: general.name) {
-      let value = try value(&reader, of: general)
+    let scheduling = ParameterSchema.scheduling(isManual: false)
+    if reader.take(word: scheduling.name) {
+      let value = try value(&reader, of: scheduling)
       try reader.expectEnd()
-      return .set(parameter: general.name, to: value)
+      return .set(parameter: scheduling.name, to: value)
     }
-    let known = schema?.parameters.map(\.name) ?? []
-    let expected = known.isEmpty ? "a setting" : "a setting (\(listed(known)))"
-    let name = try reader.name(expected, among: known)
+    let parameterNames = schema?.parameters.map(\.name) ?? []
+    let expected = parameterNames.isEmpty ? "a setting" : "a setting (\(listed(parameterNames)))"
+    let name = try reader.name(expected, among: parameterNames)
     let parameter = schema?.parameters.first { $0.name == name.text }
     if let schema, parameter == nil {
-      let none = "no setting: \(schema.description.name) has none"
-      throw reader.unexpected(known.isEmpty ? none : expected, at: name, among: known)
+      let expectedNothing = "no setting: \(schema.description.name) has none"
+      throw reader.unexpected(
+        parameterNames.isEmpty ? expectedNothing : expected, at: name, among: parameterNames)
     }
     let value = try value(&reader, of: parameter)
     try reader.expectEnd()
     return .set(parameter: name.text, to: value)
   }
 
-  /// Reads a value. If there is a parameter, the value must have its type and be in its range.
+  /// Parses a value and, if `parameter` is given, checks its type and range.
   private func value(
     _ reader: inout TokenReader, of parameter: ParameterSchema?
   ) throws(Diagnostic) -> Value {
@@ -90,19 +96,20 @@ extension CommandText {
     switch (parameter.type, value) {
     case (.bool, .bool), (.int, .int), (.time, .time), (.percent, .percent), (.number, .number), (.any, _):
       return value
-    case (.number, .int(let whole)): return .number(Double(whole))
+    case (.number, .int(let integer)): return .number(Double(integer))
     case (.text, .text): return value
     case (.symbol(let names), .text(let word)) where names.contains(word): return value
     case (.symbol(let names), .bool(let flag)) where names.contains(flag ? "on" : "off"):
       return .text(flag ? "on" : "off")
     case (.node, .text(let word)) where id(named: word) != nil: return value
     case (.symbol(let names), _): throw reader.unexpected(expected, at: token, among: names)
-    case (.node, _): throw noNode(token, reader, of: names)
+    case (.node, _): throw noNode(token, reader, of: endpointNames)
     default: throw reader.unexpected(expected, at: token)
     }
   }
 
-  /// Reads a value by its form alone: `on`, `12`, `0.5`, `1/3`, `200ms`, `5%`, `majority`, `"a text"`.
+  /// Parses a value and infers its type from its syntax: `on`, `12`, `0.5`, `1/3`, `200ms`, `5%`, `majority`
+  /// or `"a string"`.
   private func value(of token: Token, _ reader: TokenReader, _ expected: String) throws(Diagnostic) -> Value {
     if token.kind == .quoted { return .text(token.text) }
     let isNegative = token.text.first == "-"
@@ -111,15 +118,21 @@ extension CommandText {
       guard isName(token.text, dashes: true), token.text.utf8.count <= CommandText.longestWord else {
         throw reader.unexpected(expected, at: token)
       }
-      return token.text == "on" ? .bool(true) : token.text == "off" ? .bool(false) : .text(token.text)
+      switch token.text {
+      case "on": return .bool(true)
+      case "off": return .bool(false)
+      default: return .text(token.text)
+      }
     }
     let number: WrittenNumber
-    do throws(QuantityError) { number = try WrittenNumber(digits) } catch {
+    do throws(QuantityError) {
+      number = try WrittenNumber(digits)
+    } catch {
       throw reader.refusal(
         error, of: token, expected, bounds: "a number is at most \(WrittenNumber.bound), of 48 characters")
     }
     if number.unit.isEmpty {
-      if let whole = number.integer { return .int(isNegative ? -whole : whole) }
+      if let integer = number.integer { return .int(isNegative ? -integer : integer) }
       return .number(isNegative ? -number.double : number.double)
     }
     guard !isNegative else { throw reader.unexpected(expected, at: token) }

@@ -1,11 +1,12 @@
-/// What can follow where a line ends: a word of the grammar, or a name that the program knows.
+/// A completion for a partial line: either a literal word, or a category of names for the caller to look up.
 public enum Continuation: Equatable, Sendable {
   case word(String)
   case endpoint, messageInFlight, operation, parameter, run, goal, table, panel
 }
 
-/// Reads the tokens of one line from left to right. Its errors say the line and column, what was found, and
-/// what was expected.
+/// A cursor over the tokens of one line, for writing recursive-descent parsers.
+///
+/// Its diagnostics give the line and column, what was expected, and what was found.
 public struct TokenReader: Sendable {
   /// The maximum length of the name of a node, client, group, run or parameter, in characters.
   public static let longestName = 32
@@ -14,13 +15,20 @@ public struct TokenReader: Sendable {
   private var tokens: [Token]
   private let endColumn: Int
   private var next = 0
-  /// What the grammar has looked for at the end of the line. So the grammar that reads a command also says
-  /// what can follow. It is nil unless somebody wants to know.
+
+  /// Everything the parser looked for at the end of the line, or nil if the reader isn't collecting this.
+  ///
+  /// Recording these as a side effect lets the same code both parse a command and complete it.
   public private(set) var continuations: [Continuation]?
 
+  /// Tokenizes a line.
+  ///
   /// - Parameters:
-  ///   - column: the column of the first character of `text`.
-  ///   - isUnfinished: whether to note what can follow at the end.
+  ///   - text: The line to read.
+  ///   - line: The line number to report in diagnostics.
+  ///   - column: The column at which `text` starts in its source.
+  ///   - collectsContinuations: Whether to record `continuations` for completion.
+  /// - Throws: A `Diagnostic` for a forbidden character, a malformed string, or a line longer than 64 KiB.
   public init(
     _ text: String, line: Int = 1, column: Int = 1, isUnfinished: Bool = false
   ) throws(Diagnostic) {
@@ -32,49 +40,59 @@ public struct TokenReader: Sendable {
   }
 
   public var isAtEnd: Bool { next == tokens.count }
-  /// The next token, without taking it.
+
+  /// The next token, which stays unconsumed, or nil at the end of the line.
   public var peek: Token? { isAtEnd ? nil : tokens[next] }
+
   /// The column of the next token, or of the end of the line.
   public var column: Int { peek?.column ?? endColumn }
 
+  /// Consumes and returns the next token, or returns nil at the end of the line.
   public mutating func take() -> Token? {
     guard let token = peek else { return nil }
     next += 1
     return token
   }
-  /// Notes what can follow if the line ends here.
+
+  /// Records a possible completion if the reader is at the end of the line.
   public mutating func offer(_ continuation: @autoclosure () -> Continuation) {
     if isAtEnd, continuations != nil { continuations?.append(continuation()) }
   }
+
   public mutating func offer(words: @autoclosure () -> [String]) {
     if isAtEnd, continuations != nil { continuations? += words().map(Continuation.word) }
   }
 
-  /// Takes the next token if it is this bare word.
+  /// Consumes the next token if it's `word`, unquoted. Returns whether it did.
   public mutating func take(word: String) -> Bool {
     offer(.word(word))
     guard let token = peek, token.kind == .bare, token.text == word else { return false }
     next += 1
     return true
   }
-  /// Takes the next token if it is a `|`.
+
+  /// Consumes the next token if it's a `|`. Returns whether it did.
   public mutating func takeBar() -> Bool {
     guard peek?.kind == .bar else { return false }
     next += 1
     return true
   }
-  /// Takes the next token if it is one of these bare words.
+
+  /// Consumes and returns the next token if it's one of `words`, unquoted.
   public mutating func take(anyOf words: [String]) -> String? {
     offer(words: words)
     guard let token = peek, token.kind == .bare, words.contains(token.text) else { return nil }
     next += 1
     return token.text
   }
-  /// Takes one of these words. Its error lists them.
+
+  /// Consumes one of `words`, or throws a diagnostic that lists them.
   public mutating func choice(of words: [String]) throws(Diagnostic) -> String {
     guard let word = take(anyOf: words) else { throw unexpected(alternatives(words), among: words) }
     return word
   }
+
+  /// Consumes the raw value of one of an enum's cases, or throws a diagnostic that lists them.
   public mutating func choice<Choice: CaseIterable & RawRepresentable<String>>(
     of _: Choice.Type
   ) throws(Diagnostic) -> Choice {
@@ -87,7 +105,8 @@ public struct TokenReader: Sendable {
     offer(words: words)
     throw unexpected(alternatives(words), among: words)
   }
-  /// Splits the next token in two if it is like `reply#1`: the part before the `#`, and the part after it.
+
+  /// If the next token has the form `reply#1`, splits it into the tokens `reply` and `1`.
   mutating func splitNumber() {
     guard let token = peek, token.kind == .bare, let sign = token.text.firstIndex(of: "#") else { return }
     let name = token.text[..<sign]
@@ -100,52 +119,60 @@ public struct TokenReader: Sendable {
         Token(kind: .bare, text: String(number), column: column),
       ])
   }
+
   public mutating func expect(word: String) throws(Diagnostic) {
     guard take(word: word) else { throw unexpected("\"\(word)\"", among: [word]) }
   }
+
+  /// Throws unless the line has ended. The diagnostic also lists `options`, the words that could have come
+  /// next.
   public func expectEnd(or options: [String] = []) throws(Diagnostic) {
     if isAtEnd { return }
     let words = (options + ["the end of the line"]).joined(separator: " or ")
     throw unexpected(words, among: options)
   }
 
-  /// An error at the next token or at the end of the line: `expected X, found "Y"; did you mean "Z"?`.
-  public func unexpected(_ expected: String, among known: [String] = []) -> Diagnostic {
-    unexpected(expected, at: peek, among: known)
+  /// Returns a diagnostic for the next token or the end of the line, in the form
+  /// `expected X, found "Y"; did you mean "Z"?`.
+  public func unexpected(_ expected: String, among candidates: [String] = []) -> Diagnostic {
+    unexpected(expected, at: peek, among: candidates)
   }
-  /// The same error for a token that was taken already.
-  public func unexpected(_ expected: String, at token: Token?, among known: [String] = []) -> Diagnostic {
+
+  /// Returns an `expected X, found "Y"` diagnostic for `token`, or for the end of the line if it's nil.
+  public func unexpected(_ expected: String, at token: Token?, among candidates: [String] = []) -> Diagnostic
+  {
     guard let token else {
       return Diagnostic(
         line: line, column: endColumn, "expected \(expected), found the end of the line")
     }
-    let found = token.kind == .quoted ? "the string " : ""
-    let near = token.kind == .bare ? didYouMean(token.text, among: known) : ""
-    return problem("expected \(expected), found \(found)\(quotedForMessage(token.text))\(near)", at: token)
+    let prefix = token.kind == .quoted ? "the string " : ""
+    let suggestion = token.kind == .bare ? didYouMean(token.text, among: candidates) : ""
+    return problem(
+      "expected \(expected), found \(prefix)\(quotedForMessage(token.text))\(suggestion)", at: token)
   }
-  /// An error with a message of its own, at a token or at the end of the line.
+
+  /// Returns a diagnostic with a custom message at `token`, or at the end of the line if it's nil.
   public func problem(_ message: String, at token: Token?) -> Diagnostic {
     Diagnostic(line: line, column: token?.column ?? endColumn, message)
   }
 
-  /// Takes the next token if it is without quotes.
-  public mutating func bare(_ expected: String, among known: [String] = []) throws(Diagnostic) -> Token {
-    guard let token = peek, token.kind == .bare else { throw unexpected(expected, among: known) }
+  /// Consumes and returns the next token, or throws if it isn't an unquoted word.
+  public mutating func bare(_ expected: String, among candidates: [String] = []) throws(Diagnostic) -> Token {
+    guard let token = peek, token.kind == .bare else { throw unexpected(expected, among: candidates) }
     next += 1
     return token
   }
 
-  /// Takes a name: a letter, then letters, digits and `_`, and also `-` if `dashes` is true. It has at most
-  /// 32 characters.
+  /// Consumes a name of at most `maxNameLength` characters. See `isName` for the syntax.
   public mutating func name(
-    _ expected: String, dashes: Bool = false, among known: [String] = []
+    _ expected: String, dashes: Bool = false, among candidates: [String] = []
   ) throws(Diagnostic) -> Token {
-    let token = try bare(expected, among: known)
+    let token = try bare(expected, among: candidates)
     guard isName(token.text, dashes: dashes) else {
       let rule =
         dashes
         ? "a letter, then letters, digits, _ and -" : "a letter, then letters, digits and _"
-      throw unexpected("\(expected) (\(rule))", at: token, among: known)
+      throw unexpected("\(expected) (\(rule))", at: token, among: candidates)
     }
     guard token.text.utf8.count <= TokenReader.longestName else {
       let found = quotedForMessage(token.text)
@@ -155,25 +182,29 @@ public struct TokenReader: Sendable {
   }
 }
 
-/// Whether a text is a name: a letter, then letters, digits and `_`, and also `-` if `dashes` is true.
+/// Returns whether `text` is a name: an ASCII letter followed by letters, digits and `_`, plus `-` if
+/// `dashes` is true.
 public func isName(_ text: some StringProtocol, dashes: Bool = false) -> Bool {
   var isFirst = true
   for byte in text.utf8 {
-    let isLetter = (0x41...0x5A).contains(byte) || (0x61...0x7A).contains(byte)
-    let isOther = (0x30...0x39).contains(byte) || byte == 0x5F || (dashes && byte == 0x2D)
-    guard isLetter || (isOther && !isFirst) else { return false }
+    let isLetter =
+      (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(byte)
+      || (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte)
+    let isDigit = (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
+    let isSeparator = byte == UInt8(ascii: "_") || (dashes && byte == UInt8(ascii: "-"))
+    guard isLetter || (!isFirst && (isDigit || isSeparator)) else { return false }
     isFirst = false
   }
   return !isFirst
 }
 
-/// Lists words for a message: `step, lesson or all`.
+/// Joins words as alternatives for a message, such as `step, lesson or all`.
 public func alternatives(_ words: [String]) -> String {
-  words.count < 2
-    ? words.joined() : words.dropLast().joined(separator: ", ") + " or " + words[words.count - 1]
+  guard let last = words.last, words.count > 1 else { return words.joined() }
+  return words.dropLast().joined(separator: ", ") + " or " + last
 }
 
-/// Lists known names for a message: the first twelve, then `...` if there are more.
+/// Joins the first twelve names with commas, and appends `...` if there are more.
 public func listed(_ names: [String]) -> String {
   names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", ..." : "")
 }

@@ -1,8 +1,9 @@
-/// The columns of a table that somebody reads, by their indexes.
+/// The set of table columns that a caller needs, by index.
 ///
-/// Goals read tables after every event, and one column, such as a log, can cost more than all the others.
+/// Goals read tables after every event, and a single column, such as a log, can cost more than all the others
+/// combined. This set lets the world skip the columns that nobody reads.
 public struct Columns: Hashable, Sendable {
-  /// The last bit stands for all columns from the 64th on.
+  /// One bit per column. Columns at index 63 and above share the last bit.
   private var bits: UInt64
 
   public static let none = Columns(bits: 0)
@@ -14,6 +15,6 @@ public struct Columns: Hashable, Sendable {
 }
 
 extension World {
-  /// The rows of a table with all their values; nil for an unknown table.
+  /// Returns a table's rows with every column filled in, or nil if there's no such table.
   public func rows(of table: String) -> [[Value]]? { rows(of: table, columns: .all) }
 }

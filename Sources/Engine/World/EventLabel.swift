@@ -1,9 +1,12 @@
-/// The name of an event: its node, and its number among the events of this node. `n2 5` is the fifth event of
-/// n2, and n2's own entry in the vector stamp of this event is 5.
+/// Identifies an event by its node and its sequence number on that node.
+///
+/// `n2 5` is n2's fifth event, so n2's own entry in that event's vector timestamp is 5.
 package struct EventName: Hashable, Sendable {
   package let node: String
-  /// The number of the event, counted from 1.
+
+  /// The event's sequence number, starting at 1.
   package let number: Int
+
   package init(_ node: String, _ number: Int) {
     self.node = node
     self.number = number
@@ -14,14 +17,16 @@ package struct EventName: Hashable, Sendable {
     node = try reader.name("a node or client").text
     number = try reader.integer("the number of one of its events", in: 1...1_000_000_000)
   }
+
   package var text: String { "\(node) \(number)" }
 }
 
-/// What somebody claims about the causal order of two events: `n1 3 n2 5 before`.
+/// A claim about the causal order of two events, such as `n1 3 n2 5 before`.
 package struct EventLabel: Hashable, Sendable {
   package let first: EventName
   package let second: EventName
   package let order: CausalOrder
+
   package init(_ first: EventName, _ second: EventName, _ order: CausalOrder) {
     self.first = first
     self.second = second
@@ -33,9 +38,10 @@ package struct EventLabel: Hashable, Sendable {
     second = try EventName(&reader)
     order = try reader.choice(of: CausalOrder.self)
   }
+
   package var text: String { "\(first.text) \(second.text) \(order.rawValue)" }
 
-  /// The true causal order. It is nil while one event has not happened, and if both are the same one.
+  /// Returns the actual causal order, or nil if either event hasn't happened yet or both are the same event.
   package func truth(in world: any World) -> CausalOrder? {
     guard first != second, let a = world.event(first), let b = world.event(second) else { return nil }
     return Causality(world, from: a.index, to: b.index).order(a.index, b.index)
@@ -47,9 +53,9 @@ extension CausalOrder {
 }
 
 extension World {
-  /// The event with this name; nil while it has not happened.
+  /// Returns the event with this name, or nil if it hasn't happened yet.
   ///
-  /// - Complexity: O(length of the trace up to the event).
+  /// - Complexity: O(n), where n is the event's index in the trace.
   package func event(_ name: EventName) -> TraceEvent? {
     guard let node = roster.id(named: name.node) else { return nil }
     var number = 0
@@ -62,9 +68,9 @@ extension World {
     return nil
   }
 
-  /// The name of an event; nil if logical clocks do not count it.
+  /// Returns the name of an event, or nil if it doesn't tick a logical clock.
   ///
-  /// - Complexity: O(length of the trace up to the event).
+  /// - Complexity: O(n), where n is the event's index in the trace.
   package func name(of event: TraceEvent) -> EventName? {
     guard event.isCounted, let node = event.node else { return nil }
     let number = (0...event.index).count { index in

@@ -1,25 +1,27 @@
-/// A snapshot of a whole system that need not be of one instant: one place on the line of each node. What a
-/// node did up to its place is in the snapshot, and what it did later is not.
+/// A global snapshot, defined by a cut through the run: one point on each node's timeline.
 ///
-/// It is consistent if no message was received in it that was sent only after it. Then the system could have
-/// been in this state, although perhaps it never was.
+/// The snapshot includes everything a node did up to its point, and the points don't have to be simultaneous.
+/// It's consistent if every message received before the cut was also sent before it. In that case the system
+/// could have been in this state, even if it never actually was.
+///
 /// Source: Chandy & Lamport, Distributed Snapshots: Determining Global States of Distributed Systems, TOCS
 /// 1985, section 2.
 package struct GlobalSnapshot: Hashable, Sendable {
-  /// The last event of each node that is in the snapshot. What a node does at one instant is one step: either
-  /// all of it is in the snapshot or nothing.
+  /// Each node's last event before the cut. A node's events at one instant form an atomic step, so the
+  /// snapshot includes all of them or none.
   package private(set) var events: [EventName]
+
   package init(_ events: [EventName]) { self.events = events }
 
-  /// The snapshot of one instant; nil while a node has done nothing.
+  /// Creates the snapshot that cuts every node at `time`. Returns nil if some node has no events by then.
   package init?(at time: Instant, in world: any World) {
-    let last = world.roster.nodes.indices.map { node in
+    let lastEvents = world.roster.nodes.indices.map { node in
       (0..<world.traceCount).lazy.map(world.traceEvent).last {
         $0.isCounted && $0.node == NodeID(node) && $0.time <= time
       }
     }
-    let names = last.compactMap { $0.flatMap(world.name(of:)) }
-    guard names.count == last.count else { return nil }
+    let names = lastEvents.compactMap { $0.flatMap(world.name(of:)) }
+    guard names.count == lastEvents.count else { return nil }
     self.init(names)
   }
 
@@ -27,57 +29,75 @@ package struct GlobalSnapshot: Hashable, Sendable {
     events = [try EventName(&reader)]
     while !reader.isAtEnd { events.append(try EventName(&reader)) }
   }
+
   package var text: String { events.map(\.text).joined(separator: " ") }
 
-  /// Moves the place of the event's node to this event.
+  /// Moves the cut on the event's node to that event.
   package mutating func move(to event: EventName) {
-    guard let place = events.firstIndex(where: { $0.node == event.node }) else { return }
-    events[place] = event
+    guard let index = events.firstIndex(where: { $0.node == event.node }) else { return }
+    events[index] = event
   }
 }
 
 extension GlobalSnapshot {
-  /// What a snapshot shows of a run.
+  /// The state that a snapshot captures in a particular run.
   package struct Content: Hashable, Sendable {
-    /// When each node did its last step in the snapshot, by the index of the node.
+    /// The time of each node's last step before the cut, indexed by node.
     package fileprivate(set) var times: [Instant] = []
-    /// The first message that was received in the snapshot, and sent only after it; nil if it is consistent.
+
+    /// The first message that was received before the cut but sent after it, or nil if there is none.
     package fileprivate(set) var effectWithoutCause: MessageName?
-    /// The conserved quantity on the nodes, and in messages that were sent and not yet received. Both are 0
-    /// if the system has none.
+
+    /// How much of the system's conserved quantity is on the nodes, or 0 if it has no such quantity.
     package fileprivate(set) var held = 0
+
+    /// How much of the conserved quantity is in messages that cross the cut.
     package fileprivate(set) var moving = 0
+
     package var isConsistent: Bool { effectWithoutCause == nil }
     package var total: Int { held + moving }
-    /// When the first node did something after its place; nil if none has.
+
+    /// The time of the earliest node event after the cut, or nil if there is none.
     fileprivate var next: Instant?
-    /// The least time from its first place to its last; zero if the system was in this state at one instant.
-    package var span: Duration { max(.zero, next.map { (times.max() ?? .zero) - $0 } ?? .zero) }
+
+    /// The shortest time window that the cut fits in. Zero if the system really was in this state at some
+    /// instant.
+    package var span: Duration {
+      guard let firstTimeAfterCut = next else { return .zero }
+      return max(.zero, (times.max() ?? .zero) - firstTimeAfterCut)
+    }
   }
 
-  /// Reads the snapshot from a run; nil if a node is missing or named twice, or an event has not happened.
+  /// Evaluates the snapshot against a run.
   ///
-  /// - Complexity: O(length of the trace).
+  /// - Returns: Nil if a node is missing or listed twice, or if one of the events hasn't happened yet.
+  /// - Complexity: O(n), where n is the length of the trace.
   package func content(in world: any World) -> Content? {
     let roster = world.roster
-    let wanted = roster.nodes.map { name in events.filter { $0.node == name }.map(\.number) }
-    guard events.count == roster.nodes.count, wanted.allSatisfy({ $0.count == 1 }) else { return nil }
-    var reader = SnapshotReader(world, last: wanted.map { $0[0] })
+    let numbersByNode = roster.nodes.map { name in events.filter { $0.node == name }.map(\.number) }
+    guard events.count == roster.nodes.count, numbersByNode.allSatisfy({ $0.count == 1 }) else { return nil }
+    var reader = SnapshotReader(world, last: numbersByNode.map { $0[0] })
     for index in 0..<world.traceCount { reader.read(world.traceEvent(index)) }
     return reader.content
   }
 }
 
-/// Reads a run from its start, and sorts its events into those before a snapshot's line and those after it.
+/// Scans a trace from the start and classifies each event as before or after a snapshot's cut.
 private struct SnapshotReader {
   private let world: any World
-  /// The number of each node's last event before the line, and of its events so far.
+
+  /// The sequence number of each node's last event before the cut.
   private let last: [Int]
+
+  /// How many events of each node have been read so far.
   private var counts: [Int]
+
   private var times: [Instant?]
-  /// The clients that have heard of something after the line. They have no place in a snapshot, but influence
-  /// can pass through them.
+
+  /// The clients that have received a message sent after the cut. Clients aren't part of a snapshot, but
+  /// causality can flow through them.
   private var informed: Set<NodeID> = []
+
   private var sentBefore: Set<MessageName> = []
   private var sentAfter: Set<MessageName> = []
   private var result = GlobalSnapshot.Content()
@@ -88,13 +108,13 @@ private struct SnapshotReader {
     counts = last.map { _ in 0 }
     times = last.map { _ in nil }
     guard let name = world.schema.description.conserved else { return }
-    // From what the nodes hold now, all later messages are taken back.
+    // Start from the nodes' current amounts. `read` then undoes every transfer made after the cut.
     for node in last.indices {
       if case .int(let amount)? = world.node(NodeID(node)).inspection?[name] { result.held += amount }
     }
   }
 
-  /// nil if an event of the snapshot has not happened.
+  /// The result, or nil if one of the snapshot's events hasn't happened yet.
   var content: GlobalSnapshot.Content? {
     guard zip(counts, last).allSatisfy({ $0 >= $1 }) else { return nil }
     var content = result
@@ -104,22 +124,26 @@ private struct SnapshotReader {
 
   mutating func read(_ event: TraceEvent) {
     guard event.isCounted, let node = event.node else { return }
-    let isBefore = isBefore(event, node)
+    let isBeforeCut = isBefore(event, node)
     guard let message = event.message?.original else { return }
     if event.kind == .send {
-      if isBefore { sentBefore.insert(message) } else { sentAfter.insert(message) }
-      let amount = amount(event)
-      if isBefore { result.moving += amount } else { result.held += amount }
+      if isBeforeCut {
+        sentBefore.insert(message)
+        result.moving += amount(event)
+      } else {
+        sentAfter.insert(message)
+        result.held += amount(event)
+      }
     } else if event.kind == .receive {
       if sentAfter.contains(message) {
         if world.roster.isClient(node) {
           informed.insert(node)
-        } else if isBefore, result.effectWithoutCause == nil {
+        } else if isBeforeCut, result.effectWithoutCause == nil {
           result.effectWithoutCause = event.message
         }
       }
       let amount = amount(event)
-      if !isBefore {
+      if !isBeforeCut {
         result.held -= amount
       } else if sentBefore.remove(message) != nil {
         result.moving -= amount
@@ -127,6 +151,7 @@ private struct SnapshotReader {
     }
   }
 
+  /// Counts an event toward its node's total, and returns whether it's before the cut.
   private mutating func isBefore(_ event: TraceEvent, _ node: NodeID) -> Bool {
     guard counts.indices.contains(node.index) else { return !informed.contains(node) }
     counts[node.index] += 1
@@ -136,7 +161,7 @@ private struct SnapshotReader {
     return false
   }
 
-  /// How much of the conserved quantity a message carries.
+  /// Returns how much of the conserved quantity the event's message carries.
   private func amount(_ event: TraceEvent) -> Int {
     guard let name = world.schema.description.conserved, event.message?.kind == name,
       case .int(let amount)? = world.traceLine(event.index).payload?.parts.first?.value

@@ -2,13 +2,17 @@
 public struct IgnoredCommand: Equatable, Sendable {
   public enum Reason: Equatable, Sendable {
     case refused(CommandError)
+
     /// It asked for what was already the case, such as healing a healthy network.
     case redundant
+
     /// It's still waiting for its message to be sent.
     case messageNotSent
+
     /// The run ended before the command was due.
     case runEnded(at: Instant)
   }
+
   public let time: Instant
   public let command: Command
   public let reason: Reason
@@ -19,7 +23,7 @@ public struct IgnoredCommand: Equatable, Sendable {
     self.reason = reason
   }
 
-  /// Why the command had no effect, without a final period.
+  /// Returns why the command had no effect, without a trailing period.
   public func explanation(in roster: Roster) -> String {
     switch reason {
     case .refused(let error): error.sentence(in: roster)

@@ -1,20 +1,24 @@
-/// The index of a node or client in its run. Nodes come first, then clients. Lists and pictures show them in
-/// this order.
+/// The index of a node or client within its run. Nodes come before clients, and the UI lists them in this
+/// order.
 public struct NodeID: Hashable, Comparable, Sendable {
   public let index: Int
   @inlinable public init(_ index: Int) { self.index = index }
   @inlinable public static func < (a: NodeID, b: NodeID) -> Bool { a.index < b.index }
 }
 
-/// A client: an endpoint that sends requests to the system, and remembers the answers.
+/// An endpoint that sends requests to the system and records the responses.
 public struct Client: Equatable, Sendable {
   public var name: String
-  /// The name of the node that it asks first. The delay between the two is 1 ms until a command changes it.
+
+  /// The name of the node that the client tries first. Their link has a delay of 1 ms by default.
   public var near: String
-  /// How long each attempt waits for its answer.
+
+  /// How long each attempt waits for a response.
   public var timeout: Duration
-  /// The maximum number of attempts. Each attempt asks the next node.
+
+  /// The maximum number of attempts per operation. Each retry goes to the next node.
   public var tries: Int
+
   public init(name: String, near: String, timeout: Duration = .seconds(1), tries: Int = 1) {
     self.name = name
     self.near = near
@@ -23,12 +27,13 @@ public struct Client: Equatable, Sendable {
   }
 }
 
-/// A rack or region: a name that stands for all its members.
+/// A named set of nodes, such as a rack or region, that commands can target all at once.
 public struct Group: Equatable, Sendable {
   public enum Kind: String, Sendable { case region, rack }
   public var kind: Kind
   public var name: String
   public var members: [String]
+
   public init(kind: Kind, name: String, members: [String]) {
     self.kind = kind
     self.name = name
@@ -41,35 +46,42 @@ public struct Roster: Equatable, Sendable {
   public var nodes: [String]
   public var clients: [Client]
   public var groups: [Group]
+
   public init(nodes: [String], clients: [Client] = [], groups: [Group] = []) {
     self.nodes = nodes
     self.clients = clients
     self.groups = groups
   }
+
   /// The number of endpoints: nodes and clients.
   public var count: Int { nodes.count + clients.count }
+
   public var ids: [NodeID] { (0..<count).map(NodeID.init) }
   public var names: [String] { nodes + clients.map(\.name) }
+
   public func name(_ id: NodeID) -> String {
     id.index < nodes.count ? nodes[id.index] : clients[id.index - nodes.count].name
   }
+
   public func isClient(_ id: NodeID) -> Bool { id.index >= nodes.count }
   public func client(_ id: NodeID) -> Client? { isClient(id) ? clients[id.index - nodes.count] : nil }
+
   public func id(named name: String) -> NodeID? {
     if let node = nodes.firstIndex(of: name) { return NodeID(node) }
     return clients.firstIndex { $0.name == name }.map { NodeID(nodes.count + $0) }
   }
-  /// The members of the rack or region with this name; nil if there is none.
+
+  /// Returns the members of a rack or region, or nil if there's no group with this name.
   public func group(named name: String) -> [NodeID]? {
     groups.first { $0.name == name }.map { $0.members.compactMap(id(named:)) }
   }
 }
 
-/// What a world is created from in addition to its system: who takes part, and the seed of all random
-/// numbers.
+/// The participants and the random seed. Together with a system, they determine a world's initial state.
 public struct Setup: Equatable, Sendable {
   public var seed: UInt64
   public var roster: Roster
+
   public init(seed: UInt64, roster: Roster) {
     self.seed = seed
     self.roster = roster

@@ -1,115 +1,126 @@
-/// What can be wrong with a number and its unit.
+/// The ways in which parsing a number and its unit can fail.
 enum QuantityError: Error { case malformed, tooBig, tooFine, dividesByZero }
 
-/// A number as it is written (an integer, a decimal or a fraction), and the text right after it.
+/// An unsigned integer, decimal or fraction as written in a command, followed by an optional unit.
 struct WrittenNumber {
   enum Form { case integer, decimal, ratio }
+
   /// The maximum length of a number, in characters.
   static let longest = 48
-  /// The largest integer. A `Double` can hold it exactly.
+
+  /// The largest accepted integer. It's small enough for a `Double` to represent exactly.
   static let bound: UInt64 = 1_000_000_000_000_000
 
   let form: Form
-  /// The whole number without its unit.
+
+  /// The text of the number, without its unit.
   let digits: Substring
+
   let unit: Substring
   private let whole: UInt64
-  /// The digits after the decimal point, without zeros at the end; and the divisor of a fraction.
+
+  /// The digits after the decimal point, without trailing zeros. Only meaningful for a decimal.
   private let fraction: Substring
+
+  /// The denominator of a fraction, or 1 for the other forms.
   private let divisor: UInt64
 
   init(_ text: some StringProtocol) throws(QuantityError) {
     let text = Substring(text)
-    let first = text.prefix(while: WrittenNumber.isDigit)
-    guard !first.isEmpty else { throw .malformed }
-    var rest = text[first.endIndex...]
-    var second = rest.prefix(0)
+    let leadingDigits = text.prefix(while: WrittenNumber.isDigit)
+    guard !leadingDigits.isEmpty else { throw .malformed }
+    var rest = text[leadingDigits.endIndex...]
+    var trailingDigits = rest.prefix(0)
     var form = Form.integer
-    if let sign = rest.first, sign == "." || sign == "/" {
-      form = sign == "." ? .decimal : .ratio
-      second = rest.dropFirst().prefix(while: WrittenNumber.isDigit)
-      guard !second.isEmpty else { throw .malformed }
-      rest = rest[second.endIndex...]
+    if let separator = rest.first, separator == "." || separator == "/" {
+      form = separator == "." ? .decimal : .ratio
+      trailingDigits = rest.dropFirst().prefix(while: WrittenNumber.isDigit)
+      guard !trailingDigits.isEmpty else { throw .malformed }
+      rest = rest[trailingDigits.endIndex...]
     }
     self.form = form
     unit = rest
     digits = text[..<rest.startIndex]
     guard digits.utf8.count <= WrittenNumber.longest else {
-      throw form == .decimal && first.utf8.count <= 16 ? .tooFine : .tooBig
+      throw form == .decimal && leadingDigits.utf8.count <= 16 ? .tooFine : .tooBig
     }
-    whole = try WrittenNumber.integer(first)
-    divisor = form == .ratio ? try WrittenNumber.integer(second) : 1
+    whole = try WrittenNumber.integer(leadingDigits)
+    divisor = form == .ratio ? try WrittenNumber.integer(trailingDigits) : 1
     guard divisor != 0 else { throw .dividesByZero }
-    while form == .decimal, second.last == "0" { second.removeLast() }
-    fraction = second
+    while form == .decimal, trailingDigits.last == "0" { trailingDigits.removeLast() }
+    fraction = trailingDigits
   }
 
   private static func isDigit(_ character: Character) -> Bool {
-    character.asciiValue.map { (0x30...0x39).contains($0) } ?? false
+    guard let byte = character.asciiValue else { return false }
+    return (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
   }
+
   private static func integer(_ digits: Substring) throws(QuantityError) -> UInt64 {
     guard let value = UInt64(digits), value <= bound else { throw .tooBig }
     return value
   }
 
-  /// The number times `size`.
+  /// Returns the exact product of the number and `factor`.
   ///
-  /// - Throws: `tooFine` if the result is no integer, and `tooBig` if it is larger than `limit`.
-  func scaled(by size: UInt64, limit: UInt64) throws(QuantityError) -> UInt64 {
-    let (product, overflow) = whole.multipliedReportingOverflow(by: size)
+  /// - Throws: `tooPrecise` if the product isn't an integer, or `tooLarge` if it exceeds `limit`.
+  func scaled(by factor: UInt64, limit: UInt64) throws(QuantityError) -> UInt64 {
+    let (product, productOverflows) = whole.multipliedReportingOverflow(by: factor)
     var total = product
     if form == .ratio {
-      let wide = whole.multipliedFullWidth(by: size)
-      guard wide.high < divisor else { throw .tooBig }
-      let (quotient, remainder) = divisor.dividingFullWidth(wide)
+      let numerator = whole.multipliedFullWidth(by: factor)
+      guard numerator.high < divisor else { throw .tooBig }
+      let (quotient, remainder) = divisor.dividingFullWidth(numerator)
       guard remainder == 0 else { throw .tooFine }
       total = quotient
     } else {
-      guard !overflow else { throw .tooBig }
-      let (sum, over) = total.addingReportingOverflow(try decimals(times: size))
-      guard !over else { throw .tooBig }
+      guard !productOverflows else { throw .tooBig }
+      let (sum, sumOverflows) = total.addingReportingOverflow(try decimals(times: factor))
+      guard !sumOverflows else { throw .tooBig }
       total = sum
     }
     guard total <= limit else { throw .tooBig }
     return total
   }
 
-  private func decimals(times size: UInt64) throws(QuantityError) -> UInt64 {
+  /// Returns the exact product of `factor` and the part after the decimal point.
+  private func decimals(times factor: UInt64) throws(QuantityError) -> UInt64 {
     guard form == .decimal, !fraction.isEmpty else { return 0 }
     guard fraction.utf8.count <= 18, let value = UInt64(fraction) else { throw .tooFine }
     var power: UInt64 = 1
     for _ in 0..<fraction.utf8.count { power *= 10 }
-    let (quotient, remainder) = power.dividingFullWidth(value.multipliedFullWidth(by: size))
+    let (quotient, remainder) = power.dividingFullWidth(value.multipliedFullWidth(by: factor))
     guard remainder == 0 else { throw .tooFine }
     return quotient
   }
 
-  /// The value of the number if it is written as an integer; otherwise nil.
+  /// The value if it's written as an integer, or nil for a decimal or fraction.
   var integer: Int? { form == .integer ? Int(whole) : nil }
-  /// The nearest Double.
+
+  /// The nearest `Double`.
   var double: Double {
     form == .ratio ? Double(whole) / Double(divisor) : Double(digits) ?? Double(whole)
   }
 }
 
-/// The units of time with their length in microseconds, the shortest first.
+/// The time units and their lengths in microseconds, shortest first.
 let timeUnits: [(name: String, microseconds: UInt64)] = [
   ("us", 1), ("ms", 1_000), ("s", 1_000_000), ("m", 60_000_000), ("h", 3_600_000_000), ("d", 86_400_000_000),
 ]
 
 extension Duration {
-  /// The longest time that a text can name: 1000 days.
+  /// The longest duration that the parser accepts: 1,000 days.
   public static let longest = Duration.microseconds(1_000 * 86_400_000_000)
 }
 
 extension TokenReader {
-  /// Reads a time such as `250ms`. It is a whole number of microseconds, from 0 to 1000 days.
+  /// Parses a duration such as `250ms`. It must be a whole number of microseconds, up to 1,000 days.
   public mutating func time(_ expected: String = "a time such as 250ms") throws(Diagnostic) -> Duration {
     let token = try bare(expected)
     return try time(token.text[...], of: token, expected)
   }
 
-  /// Reads a time from `text`, which is a part of `token`.
+  /// Parses a duration from `text`, which is part of `token`.
   func time(_ text: Substring, of token: Token, _ expected: String) throws(Diagnostic) -> Duration {
     let bounds = "times have 1us resolution and go up to 1000d"
     do throws(QuantityError) {
@@ -125,12 +136,13 @@ extension TokenReader {
     throw problem("expected \(expected), found \(found); the unit must be us, ms, s, m, h or d", at: token)
   }
 
-  /// Reads a percentage in parts per million: `0.5%` is 5,000. It has at most four decimals, and is from 0%
-  /// to 100%.
+  /// Parses a percentage and returns it in parts per million, so `0.5%` is 5,000. It must be between 0% and
+  /// 100%, with at most four decimal places.
   public mutating func percent() throws(Diagnostic) -> Int {
     let token = try bare("a percentage such as 5%")
     return try percent(of: token)
   }
+
   func percent(of token: Token) throws(Diagnostic) -> Int {
     let expected = "a percentage such as 5%"
     do throws(QuantityError) {
@@ -142,11 +154,11 @@ extension TokenReader {
     }
   }
 
-  /// Reads a number such as `0.5` and returns it in millionths.
+  /// Parses a number such as `0.5` and returns it in millionths.
   ///
   /// - Parameters:
-  ///   - expected: the name of the number for error messages.
-  ///   - range: the allowed range in millionths.
+  ///   - expected: What to call the number in error messages.
+  ///   - range: The allowed values, in millionths.
   mutating func millionths(_ expected: String, in range: ClosedRange<Int>) throws(Diagnostic) -> Int {
     let bounds = "from \(decimalText(ppm: range.lowerBound)) to \(decimalText(ppm: range.upperBound))"
     let token = try bare("\(expected) \(bounds)")
@@ -162,14 +174,17 @@ extension TokenReader {
     }
   }
 
-  /// Reads an integer.
+  /// Parses a nonnegative integer.
   ///
-  /// - Parameter expected: the name of the number for error messages, such as `a number of tries`.
+  /// - Parameters:
+  ///   - expected: What to call the number in error messages, such as `a number of tries`.
+  ///   - range: The allowed values.
   public mutating func integer(_ expected: String, in range: ClosedRange<Int>) throws(Diagnostic) -> Int {
-    let words = "\(expected) from \(range.lowerBound) to \(range.upperBound)"
-    let token = try bare(words)
-    return try integer(token.text[...], of: token, words, in: range)
+    let expectedWithRange = "\(expected) from \(range.lowerBound) to \(range.upperBound)"
+    let token = try bare(expectedWithRange)
+    return try integer(token.text[...], of: token, expectedWithRange, in: range)
   }
+
   func integer(
     _ text: Substring, of token: Token, _ expected: String, in range: ClosedRange<Int>
   ) throws(Diagnostic) -> Int {

@@ -6,21 +6,24 @@ import Wording
 @testable import Engine
 @testable import Systems
 
-/// What became of the operations, by the definitions: each question goes through the whole history.
+/// A summary of a history: which writes survived, which reads were stale, and how many operations succeeded.
+///
+/// The tests compare the engine's incremental results with a brute-force computation from the definitions.
 private struct Ledger: Equatable {
   let survives: [Bool?]
   let isStale: [Bool?]
   let refused: Int
   let availability: Value
 
+  /// Computes the summary from the definitions, scanning the whole history for each operation.
   init(_ operations: [Operation], keepsOnlyLastWrite: Bool, holds: (Operation) -> Bool) {
-    let held = operations.map { $0.effect == .write && holds($0) }
+    let isStored = operations.map { $0.effect == .write && holds($0) }
     survives = operations.map { write in
       guard write.effect == .write, write.isAcknowledged, let key = write.key else { return nil }
-      if held[write.number] { return true }
+      if isStored[write.number] { return true }
       guard keepsOnlyLastWrite else { return false }
       return operations.contains { other in
-        other.number != write.number && other.effect == .write && other.key == key && held[other.number]
+        other.number != write.number && other.effect == .write && other.key == key && isStored[other.number]
           && other.mayTakeEffect(after: write.invoked)
       }
     }
@@ -33,27 +36,32 @@ private struct Ledger: Equatable {
       return read.isStale(after: writes, keepsOnlyLastWrite: keepsOnlyLastWrite)
     }
     refused = operations.count { $0.status == .refused }
-    let finished = operations.filter { $0.status != .pending }
-    let acknowledged = finished.count(where: \.isAcknowledged)
-    availability = finished.isEmpty ? .none : .percent(ppm: acknowledged * 1_000_000 / finished.count)
+    let finishedOperations = operations.filter { $0.status != .pending }
+    let acknowledgedCount = finishedOperations.count(where: \.isAcknowledged)
+    availability =
+      finishedOperations.isEmpty
+      ? .none : .percent(ppm: acknowledgedCount * 1_000_000 / finishedOperations.count)
   }
 
-  /// The same, as the tables and globals of a world have it.
+  /// Reads the summary from a world's tables and globals.
   init(_ world: any World) throws {
     let schema = try #require(world.schema.tables.first { $0.name == "ops" })
-    let survival = try #require(schema.index(of: "survives"))
-    let staleness = try #require(schema.index(of: "stale"))
+    let survivesColumn = try #require(schema.index(of: "survives"))
+    let staleColumn = try #require(schema.index(of: "stale"))
     let rows = try #require(world.rows(of: "ops"))
     func column(_ index: Int) -> [Bool?] {
-      rows.map { if case .bool(let isSo) = $0[index] { isSo } else { nil } }
+      rows.map { if case .bool(let flag) = $0[index] { flag } else { nil } }
     }
-    (survives, isStale) = (column(survival), column(staleness))
+    survives = column(survivesColumn)
+    isStale = column(staleColumn)
     guard case .int(let number)? = world.global("refused") else { throw Missing() }
-    (refused, availability) = (number, try #require(world.global("availability")))
-    // The two tables are the rows of `ops` that say so.
-    #expect(world.rows(of: "lost_acked") == rows.filter { $0[survival] == .bool(false) })
-    #expect(world.rows(of: "stale_reads") == rows.filter { $0[staleness] == .bool(true) })
+    refused = number
+    availability = try #require(world.global("availability"))
+    // These two tables are filtered views of `ops`.
+    #expect(world.rows(of: "lost_acked") == rows.filter { $0[survivesColumn] == .bool(false) })
+    #expect(world.rows(of: "stale_reads") == rows.filter { $0[staleColumn] == .bool(true) })
   }
+
   private struct Missing: Error {}
 
   var losses: Int { survives.count { $0 == false } }
@@ -69,58 +77,65 @@ extension Operation {
     }
   }
 
-  /// - `writes`: those that may be what this read has seen.
+  /// Returns whether this read is stale, given all the writes that it could have observed.
   fileprivate func isStale(after writes: [Operation], keepsOnlyLastWrite: Bool) -> Bool {
-    let before = writes.filter { write in
-      write.isAcknowledged && write.returned.map { $0 <= invoked } ?? false
+    let priorWrites = writes.filter { write in
+      guard write.isAcknowledged, let end = write.returned else { return false }
+      return end <= invoked
     }
-    guard !before.isEmpty else { return false }
+    guard !priorWrites.isEmpty else { return false }
     if !keepsOnlyLastWrite {
-      guard case .list(let seen) = output else { return true }
-      return before.contains { write in !(write.input.map(seen.contains) ?? true) }
+      guard case .list(let values) = output else { return true }
+      return priorWrites.compactMap(\.input).contains { !values.contains($0) }
     }
-    let current = writes.filter { write in
-      !before.contains { newer in
+    let latestWrites = writes.filter { write in
+      !priorWrites.contains { newer in
         guard write.isAcknowledged, let end = write.returned else { return false }
         return newer.invoked > end
       }
     }
-    return !current.contains { $0.input == output }
+    return !latestWrites.contains { $0.input == output }
   }
 }
 
-/// A system that says of a single write whether it is held.
+/// A system that can check whether its replicas still store a given write.
 private protocol Holder: System {
   static func holds(_ write: Operation, in replicas: [Replica<Process>]) -> Bool
 }
+
 extension Puppet: Holder {
   fileprivate static func holds(_ write: Operation, in replicas: [Replica<Doll>]) -> Bool {
     replicas.contains { $0.disk.map { .text(String($0)) == write.input } ?? false }
   }
 }
+
 extension PingStream: Holder {
   fileprivate static func holds(_ write: Operation, in replicas: [Replica<Peer>]) -> Bool { true }
 }
+
 extension ReplicatedKV: Holder {
   fileprivate static func holds(_ write: Operation, in replicas: [Replica<Server>]) -> Bool {
     guard let log = replicas.first?.disk?.log else { return false }
     return log.last { $0.key == write.key }.map { .text($0.value) == write.input } ?? false
   }
 }
+
 extension HeartbeatFailover: Holder {
   fileprivate static func holds(_ write: Operation, in replicas: [Replica<Server>]) -> Bool {
-    let latest = replicas.compactMap { $0.disk?.logEpoch }.max() ?? 0
+    let latestEpoch = replicas.compactMap { $0.disk?.logEpoch }.max() ?? 0
     return replicas.contains { replica in
       guard let disk = replica.disk else { return false }
-      guard replica.process?.role == .primary || disk.logEpoch == latest else { return false }
+      guard replica.process?.role == .primary || disk.logEpoch == latestEpoch else { return false }
       return disk.log.contains { $0.call == write.number }
     }
   }
 }
 
+/// A world that can compute the expected summary of its history by brute force.
 private protocol Ledgered: World {
   var ledger: Ledger { get }
 }
+
 extension Simulation: Ledgered where S: Holder {
   fileprivate var ledger: Ledger {
     let replicas = self.replicas
@@ -133,17 +148,20 @@ extension Simulation: Ledgered where S: Holder {
     let system: String
     let settings: [(String, Value)]
     let kinds: [FaultKind]?
+
     init(_ system: String, _ settings: (String, Value)..., kinds: [FaultKind]? = nil) {
       self.system = system
       self.settings = settings
       self.kinds = kinds
     }
+
     var testDescription: String {
-      let set = settings.map { "\($0.0)=\($0.1)" }
-      return ([system] + set + (kinds.map { [$0.map(\.rawValue).joined(separator: ",")] } ?? []))
-        .joined(separator: " ")
+      var words = [system] + settings.map { "\($0.0)=\($0.1)" }
+      if let kinds { words.append(kinds.map(\.rawValue).joined(separator: ",")) }
+      return words.joined(separator: " ")
     }
   }
+
   static let cases = [
     Case("ping-stream"), Case("replicated-kv"), Case("replicated-kv", ("reads", .text("leader"))),
     Case("replicated-kv", ("ack", .text("at_once")), ("persist", .bool(false))),
@@ -155,33 +173,39 @@ extension Simulation: Ledgered where S: Holder {
   ]
 
   @Test(.long, arguments: cases)
-  func whatIsKnownOfTheOperationsFromEventToEventIsWhatTheDefinitionsSay(_ what: Case) throws {
-    let entry = try Catalog.netsplit.entry(named: what.system)
+  func `the engine's incremental history matches the definitions throughout a chaos run`(_ testCase: Case)
+    throws
+  {
+    let entry = try Catalog.netsplit.entry(named: testCase.system)
     let end = Instant(microseconds: 20_000_000)
     let chaos = Chaos(
-      entry, until: end, settings: what.settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: what.kinds)
+      entry, until: end, settings: testCase.settings.map { .set(parameter: $0.0, to: $0.1) },
+      kinds: testCase.kinds)
     var losses = 0
     var staleReads = 0
-    var compared = 0
+    var comparisonCount = 0
     for seed in UInt64(0)..<12 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       if run.world.isStorm { continue }
       var world = entry.make(Setup(seed: seed, roster: chaos.roster))
-      var next = 1
+      var nextCheck = 1
       func compare() throws {
-        let told = try Ledger(world)
-        let truth = try #require((world as? any Ledgered)?.ledger)
-        let set = what.settings.map { " --set \($0.0)=\($0.1)" }.joined()
+        let actual = try Ledger(world)
+        let expected = try #require((world as? any Ledgered)?.ledger)
+        let options = testCase.settings.map { " --set \($0.0)=\($0.1)" }.joined()
         #expect(
-          told == truth, "after \(world.eventCount) events of \(what.system)\(set), seed \(seed)")
-        (losses, staleReads, compared) = (losses + truth.losses, staleReads + truth.staleReads, compared + 1)
+          actual == expected, "after \(world.eventCount) events of \(testCase.system)\(options), seed \(seed)"
+        )
+        losses += expected.losses
+        staleReads += expected.staleReads
+        comparisonCount += 1
       }
       for setting in chaos.settings { world.replay(setting, by: .script) }
       for command in run.commands {
-        while world.nextEventTime.map({ $0 <= command.position.instant }) ?? false {
-          _ = world.run(until: command.position.instant, mostEvents: next)
-          guard world.eventCount >= next else { continue }
-          next = world.eventCount + 17
+        while let eventTime = world.nextEventTime, eventTime <= command.position.instant {
+          _ = world.run(until: command.position.instant, mostEvents: nextCheck)
+          guard world.eventCount >= nextCheck else { continue }
+          nextCheck = world.eventCount + 17
           try compare()
         }
         world.run(until: command.position.instant)
@@ -189,20 +213,21 @@ extension Simulation: Ledgered where S: Holder {
       }
       world.run(until: run.world.now)
       try compare()
-      #expect(world.digest == run.world.digest, "the run was not repeated")
+      #expect(world.digest == run.world.digest, "the replay diverged from the original run")
     }
-    #expect(compared > (entry.schema.requests.isEmpty ? 20 : 100))
-    if what.kinds != nil { #expect(losses > 0, "nothing was ever lost") }
-    if what.system == "replicated-kv" {
-      #expect(staleReads > 0 || what.testDescription.contains("leader"), "no read was ever stale")
+    #expect(comparisonCount > (entry.schema.requests.isEmpty ? 20 : 100))
+    if testCase.kinds != nil { #expect(losses > 0, "no write was ever lost") }
+    if testCase.system == "replicated-kv" {
+      #expect(staleReads > 0 || testCase.testDescription.contains("leader"), "no read was ever stale")
     }
   }
 
-  /// Few values, so that many writes say the same, and few instants, so that much happens at once.
-  @Test(.long) func writesThatAreRefusedOrPendingAndThoseAtOneInstantCountAsTheDefinitionsSay() throws {
-    var lost = 0
-    var stale = 0
-    var changed = 0
+  /// Uses few distinct values and instants, so that many writes are equal and many operations are
+  /// simultaneous.
+  @Test(.long) func `refused, pending and simultaneous writes match the definitions`() throws {
+    var lostCount = 0
+    var staleCount = 0
+    var lateStaleCount = 0
     for seed in UInt64(0)..<60 {
       var random = Random(seed: seed, stream: "ledger")
       var roster = stage
@@ -210,16 +235,16 @@ extension Simulation: Ledgered where S: Holder {
       var world = Simulation(Puppet(), setup: Setup(seed: seed, roster: roster))
       let text = CommandText(roster: roster, schema: world.schema)
       var script: [String] = []
-      var before: Ledger?
+      var previous: Ledger?
       func compare() throws {
-        let told = try Ledger(world)
+        let actual = try Ledger(world)
         #expect(
-          told == world.ledger,
+          actual == world.ledger,
           "seed \(seed), after \(world.eventCount) events of:\n\(script.joined(separator: "\n"))")
-        for (old, new) in zip(before?.isStale ?? [], told.isStale) where old == false && new == true {
-          changed += 1
+        for (old, new) in zip(previous?.isStale ?? [], actual.isStale) where old == false && new == true {
+          lateStaleCount += 1
         }
-        before = told
+        previous = actual
       }
       for _ in 0..<30 {
         let time = world.now + .milliseconds(10 * random.below(4))
@@ -228,52 +253,55 @@ extension Simulation: Ledgered where S: Holder {
           try compare()
         }
         world.run(until: time)
-        let verb = ["put", "lie", "deny", "guess", "guess", "get"][Int(random.below(6))]
-        let by = ["c", "d", "n1", "n1", "n2"][Int(random.below(5))]
-        let value = verb == "get" ? "" : " \(random.below(4))"
+        let request = ["put", "lie", "deny", "guess", "guess", "get"][Int(random.below(6))]
+        let caller = ["c", "d", "n1", "n1", "n2"][Int(random.below(5))]
+        let value = request == "get" ? "" : " \(random.below(4))"
         let fault = ["crash n1", "restart n1", "crash c", "restart c"][Int(random.below(4))]
-        let line = random.below(8) == 0 ? fault : "op \(by) \(verb)\(value)"
+        let line = random.below(8) == 0 ? fault : "op \(caller) \(request)\(value)"
         script.append("\((time - .zero).text) \(line)")
         world.replay(try text.parse(line), by: .script)
         try compare()
       }
       world.run(until: world.now + .seconds(1))
       try compare()
-      (lost, stale) = (lost + world.ledger.losses, stale + world.ledger.staleReads)
+      lostCount += world.ledger.losses
+      staleCount += world.ledger.staleReads
     }
-    #expect(lost > 15 && stale > 150 && changed > 20, "\(lost) lost, \(stale) stale, \(changed) only later")
+    #expect(
+      lostCount > 15 && staleCount > 150 && lateStaleCount > 20,
+      "\(lostCount) lost, \(staleCount) stale, \(lateStaleCount) became stale later")
   }
 
   private func stale(_ script: String, until end: String) throws -> [Bool?] {
     let world = try perform(script, until: end)
-    let told = try Ledger(world)
-    #expect(told == world.ledger)
-    return told.isStale
+    let actual = try Ledger(world)
+    #expect(actual == world.ledger)
+    return actual.isStale
   }
 
-  @Test func aReadOfAWriteThatIsRefusedLaterIsStaleFromThenOn() throws {
+  @Test func `a read becomes stale when the write it observed is refused`() throws {
     let script = "10ms op n1 put 7\n20ms op n1 deny 8\n30ms op n1 get"
     #expect(try stale(script, until: "60ms") == [nil, nil, false])
     #expect(try stale(script, until: "80ms") == [nil, nil, true])
   }
 
-  @Test func aWriteThatNobodyAnswersMayBeReadWhenever() throws {
+  @Test func `a write that never gets a response may be read at any later time`() throws {
     let script = "10ms op n1 deny 8\n20ms op n1 put 7\n25ms crash n1\n30ms op n2 guess"
     #expect(try stale("\(script) 8", until: "1s") == [nil, nil, false])
     #expect(try stale("\(script) 6", until: "1s") == [nil, nil, true])
   }
 
-  @Test func aWriteThatBeginsAtTheInstantOfAReadMayHaveBeenReadAndMayHaveComeBefore() throws {
+  @Test func `a write at the same instant as a read may be ordered before it`() throws {
     let first = "10ms op n1 put 7\n20ms op n1 guess 8"
     #expect(try stale(first, until: "20ms") == [nil, true])
     #expect(try stale(first + "\n20ms op n1 lie 8", until: "20ms") == [nil, false, nil])
-    // Nothing was acknowledged before the read, until something is at the same instant.
+    // No write precedes the read, until one is acknowledged at the same instant.
     let second = "10ms op n1 guess 6"
     #expect(try stale(second, until: "10ms") == [false])
     #expect(try stale(second + "\n10ms op n1 put 7", until: "10ms") == [true, nil])
   }
 
-  @Test func whatHappensAtOneInstantHasAnOrderByItsPlacesInTheTrace() throws {
+  @Test func `trace indices order the operations within one instant`() throws {
     let world = try perform("10ms op n1 put 7\n10ms op n1 get\n20ms op c put 8\n20500us crash c")
     let history = world.history
     #expect(history[0].returned == history[1].invoked)

@@ -1,0 +1,42 @@
+/// The current state of a directed link.
+public struct LinkView: Sendable {
+  public let delay: Delay
+
+  /// The delay that the scenario gives this link.
+  public let usual: Delay
+
+  public let lossPPM: Int
+  public let duplicatePPM: Int
+  public let reorderPPM: Int
+
+  /// Whether a `cut` command blocks all messages on the link.
+  public let isCut: Bool
+
+  /// Whether the link's endpoints are on different sides of a partition.
+  public let isParted: Bool
+
+  /// The message kinds that `cut ... kind` commands block on this link.
+  public let cutKinds: [String]
+
+  /// When the link's clog ends, or nil if it isn't clogged.
+  public let cloggedUntil: Instant?
+
+  /// Whether a `link` command has made the link's settings differ from the scenario's.
+  public let isChanged: Bool
+
+  public init(
+    delay: Delay, usual: Delay? = nil, lossPPM: Int, duplicatePPM: Int, reorderPPM: Int, isCut: Bool,
+    cutKinds: [String] = [], cloggedUntil: Instant? = nil, isParted: Bool, isChanged: Bool
+  ) {
+    self.delay = delay
+    self.usual = usual ?? delay
+    self.lossPPM = lossPPM
+    self.duplicatePPM = duplicatePPM
+    self.reorderPPM = reorderPPM
+    self.isCut = isCut
+    self.isParted = isParted
+    self.isChanged = isChanged
+    self.cutKinds = cutKinds
+    self.cloggedUntil = cloggedUntil
+  }
+}

@@ -1,0 +1,63 @@
+/// Looks up a message's payload by its index among all the messages of the run.
+typealias MessagePayloads = @Sendable (_ index: UInt32) -> Payload
+
+/// A message in flight.
+public struct MessageView: Sendable {
+  public let name: MessageName
+
+  /// The message's index among all the messages of its run. A corrupted message gets a new index.
+  public let place: UInt32
+
+  /// The message's content. It's computed on demand, because most payloads are never displayed.
+  public var payload: Payload { payloads(place) }
+
+  private let payloads: MessagePayloads
+  public let sent: Instant
+
+  /// When the message will arrive, or nil while it's held, clogged or awaiting manual delivery.
+  public let due: Instant?
+
+  /// How far the message has traveled, from 0 to 1. Use this only for drawing.
+  public let progress: Double
+
+  public let isRequest: Bool
+  public let isReply: Bool
+
+  /// Whether the link is currently cut or partitioned, so the message will be lost on arrival.
+  public let willBeBlocked: Bool
+
+  /// Whether the message is waiting at the sender because its link is clogged.
+  public let isClogged: Bool
+
+  public let isCorrupt: Bool
+
+  /// Whether the message is waiting at the receiver for a `deliver` command.
+  public let isReady: Bool
+
+  /// How many other messages have been delivered manually since this one was sent.
+  public let passedOver: Int
+
+  /// Whether a `hold` command has stopped the message.
+  public var isHeld: Bool { due == nil && !isClogged && !isReady }
+
+  public init(
+    name: MessageName, place: UInt32 = 0, payloads: @escaping @Sendable (UInt32) -> Payload, sent: Instant,
+    due: Instant?, progress: Double, isRequest: Bool, isReply: Bool, willBeBlocked: Bool,
+    isClogged: Bool = false, isCorrupt: Bool = false, isReady: Bool = false,
+    passedOver: Int = 0
+  ) {
+    self.name = name
+    self.place = place
+    self.payloads = payloads
+    self.sent = sent
+    self.due = due
+    self.progress = progress
+    self.isRequest = isRequest
+    self.isReply = isReply
+    self.willBeBlocked = willBeBlocked
+    self.isClogged = isClogged
+    self.isCorrupt = isCorrupt
+    self.isReady = isReady
+    self.passedOver = passedOver
+  }
+}

@@ -1,0 +1,88 @@
+/// Whether a node or client is running. A frozen one keeps its memory but handles no events.
+public enum Condition: String, Sendable { case up, frozen, down }
+
+/// The current state of a node or client.
+public struct NodeView: Sendable {
+  public let id: NodeID
+  public let name: String
+  public let isClient: Bool
+  public let condition: Condition
+
+  /// When the node entered its current condition.
+  public let since: Instant
+
+  /// How many times slower than normal the node is running, or 1 at normal speed.
+  public let slowness: Int
+
+  /// The reading of the node's local clock.
+  public let clock: Instant
+
+  /// How far the local clock is ahead of true time.
+  public let clockError: Duration
+
+  /// How fast the local clock drifts, in parts per million.
+  public let driftPPM: Int
+
+  /// How fast the node is slewing its clock on top of the drift, in parts per million.
+  public let slewRatePPM: Int
+
+  /// The node's visible state, or nil for a client. For a node that's down, this is its state before the
+  /// crash.
+  public let inspection: Inspection?
+
+  public let timers: [TimerView]
+
+  /// The node's Lamport clock.
+  public let lamport: Int
+
+  /// The node's vector clock, indexed by `NodeID`.
+  public let vector: [Int]
+
+  /// The number of messages, timers and requests queued at the node.
+  public let waiting: Int
+
+  /// How the node crashed, or nil if it isn't down.
+  public let crash: CrashKind?
+
+  public init(
+    id: NodeID, name: String, isClient: Bool, condition: Condition, since: Instant, slowness: Int,
+    clock: Instant, clockError: Duration, driftPPM: Int, inspection: Inspection?, timers: [TimerView],
+    lamport: Int, vector: [Int], waiting: Int, crash: CrashKind? = nil, slewRatePPM: Int = 0
+  ) {
+    self.id = id
+    self.name = name
+    self.isClient = isClient
+    self.condition = condition
+    self.since = since
+    self.slowness = slowness
+    self.clock = clock
+    self.clockError = clockError
+    self.driftPPM = driftPPM
+    self.inspection = inspection
+    self.timers = timers
+    self.lamport = lamport
+    self.vector = vector
+    self.waiting = waiting
+    self.crash = crash
+    self.slewRatePPM = slewRatePPM
+  }
+}
+
+/// A running timer. Its instants are in true time, not the node's local time.
+public struct TimerView: Sendable {
+  public let name: String
+
+  /// The value that distinguishes this timer from others with the same name, or empty if there can be only
+  /// one.
+  public let about: String
+
+  public let set: Instant
+  public let due: Instant
+
+  public init(name: String, about: String = "", set: Instant, due: Instant) {
+    self.name = name
+    self.about = about
+    self.set = set
+    self.due = due
+  }
+}

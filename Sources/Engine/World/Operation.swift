@@ -1,0 +1,84 @@
+/// A client operation: a request and, once it arrives, the response.
+public struct Operation: Equatable, Sendable {
+  /// How an operation ended.
+  ///
+  /// `pending` means there's no response yet. `unknown` means the operation may or may not have taken effect,
+  /// either because the response says so or because the client crashed.
+  public enum Status: Equatable, Sendable {
+    case pending, ok, refused, timeout, unknown
+    case other(String)
+
+    public var text: String {
+      switch self {
+      case .pending: "pending"
+      case .ok: "ok"
+      case .refused: "refused"
+      case .timeout: "timeout"
+      case .unknown: "unknown"
+      case .other(let word): word
+      }
+    }
+  }
+
+  /// Whether the operation reads its key, writes it, or does neither.
+  public enum Effect: Sendable { case read, write, none }
+
+  /// The operation's index in `World.history`.
+  public let number: Int
+
+  public let client: NodeID
+
+  /// The request as it was issued.
+  public let words: [Word]
+
+  public let kind: String
+  public let effect: Effect
+  public let key: String?
+
+  /// The value being written, if any.
+  public let input: Value?
+
+  public let invoked: Instant
+
+  /// The length of the trace when the operation started. Trace indices order operations within one instant.
+  public let begun: Int
+
+  /// The length of the trace when the operation finished, or nil if it hasn't.
+  public internal(set) var ended: Int?
+
+  /// The node that the latest attempt was sent to.
+  public internal(set) var node: NodeID
+
+  /// When the operation finished, or nil if it's pending or its client crashed.
+  public internal(set) var returned: Instant?
+
+  public internal(set) var status: Status
+
+  /// The value in the response, if any.
+  public internal(set) var output: Value?
+
+  public internal(set) var attempts: Int
+  public var isAcknowledged: Bool { status == .ok }
+
+  public init(
+    number: Int, client: NodeID, words: [Word], kind: String, effect: Effect, key: String?, input: Value?,
+    invoked: Instant, node: NodeID, returned: Instant? = nil, status: Status = .pending,
+    output: Value? = nil, attempts: Int = 1, begun: Int = 0, ended: Int? = nil
+  ) {
+    self.number = number
+    self.client = client
+    self.words = words
+    self.kind = kind
+    self.effect = effect
+    self.key = key
+    self.input = input
+    self.invoked = invoked
+    self.node = node
+    self.returned = returned
+    self.status = status
+    self.output = output
+    self.attempts = attempts
+    self.begun = begun
+    self.ended = ended
+  }
+}

@@ -1,0 +1,91 @@
+/// A trace record together with its content.
+public struct TraceView: Equatable, Sendable {
+  public enum Kind: String, Sendable {
+    case command, boot, send, receive, lost, timer, serve, reply, note, violation, outcome
+  }
+
+  public let event: TraceEvent
+  public let content: TraceContent
+
+  /// The run's nodes and clients, for looking up names.
+  public let roster: Roster
+
+  public init(_ event: TraceEvent, _ content: TraceContent, roster: Roster) {
+    self.event = event
+    self.content = content
+    self.roster = roster
+  }
+
+  public var index: Int { event.index }
+  public var time: Instant { event.time }
+  public var kind: Kind { event.kind }
+  public var node: NodeID? { event.node }
+  public var other: NodeID? { event.other }
+  public var message: MessageName? { event.message }
+  public var lamport: Int { event.lamport }
+
+  /// The command, or nil if this isn't a command record.
+  public var command: Command? { if case .command(let command) = content { command } else { nil } }
+
+  public var fault: Fault? { if case .command(.fault(let fault)) = content { fault } else { nil } }
+
+  /// The payload of the message that was sent, received or lost, or nil for other records.
+  public var payload: Payload? {
+    switch content {
+    case .message(let payload), .loss(let payload, _): payload
+    default: nil
+    }
+  }
+
+  public var loss: LossReason? { if case .loss(_, let reason) = content { reason } else { nil } }
+
+  /// Why the preceding command was refused, or nil if this isn't a refusal record.
+  public var refusal: CommandError? { if case .refusal(let error, _) = content { error } else { nil } }
+}
+
+/// A trace record without its content. It's much cheaper than a `TraceView`, and enough for drawing diagrams.
+public struct TraceEvent: Equatable, Sendable {
+  public let index: Int
+  public let time: Instant
+  public let kind: TraceView.Kind
+
+  /// The node or client at which the event happened.
+  public let node: NodeID?
+
+  /// The other endpoint, if the event involves a message.
+  public let other: NodeID?
+
+  public let message: MessageName?
+  public let lamport: Int
+
+  public init(
+    index: Int, time: Instant, kind: TraceView.Kind, node: NodeID?, other: NodeID?, message: MessageName?,
+    lamport: Int
+  ) {
+    self.index = index
+    self.time = time
+    self.kind = kind
+    self.node = node
+    self.other = other
+    self.message = message
+    self.lamport = lamport
+  }
+
+  /// Returns whether a node can know about this event. It sees only its own events, and never sees commands,
+  /// lost messages or violations.
+  package func isKnown(to id: NodeID) -> Bool {
+    switch kind {
+    case .command, .lost, .violation: false
+    default: node == id
+    }
+  }
+
+  /// Whether the record is a node event that advances logical clocks. Commands (including crashes), losses,
+  /// notes, violations and outcomes don't.
+  public var isCounted: Bool {
+    switch kind {
+    case .boot, .send, .receive, .timer, .serve: node != nil
+    case .command, .lost, .reply, .note, .violation, .outcome: false
+    }
+  }
+}
