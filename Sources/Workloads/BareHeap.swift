@@ -1,18 +1,20 @@
 import Engine
 
-/// The baseline for the workloads: a binary heap of a hundred events of 24 bytes, each of which is scheduled
-/// again when it is due.
+/// The baseline that the workloads are compared with: a bare binary heap of 100 events, 24 bytes each, that
+/// reschedules every event as soon as it's due.
 package enum BareHeap {
   private struct Event {
     var time: Int64
     var order: UInt64
     var node: UInt32
+
     static func < (a: Event, b: Event) -> Bool { (a.time, a.order) < (b.time, b.order) }
   }
+
   /// The number of events in a run.
   package static let events = 300_000
 
-  /// Executes the events.
+  /// Processes `eventCount` events.
   package static func run() {
     var random = Random(seed: 42, stream: "bare heap")
     var heap = (0..<100).map { Event(time: Int64($0), order: UInt64($0), node: UInt32($0)) }
@@ -21,20 +23,20 @@ package enum BareHeap {
       heap[0].order = UInt64(order)
       siftDown(&heap)
     }
-    // Something must read the result, or the compiler may leave out the work.
-    precondition(heap[0].time > 0, "time goes on")
+    // Use the result, so the optimizer can't remove the loop.
+    precondition(heap[0].time > 0, "time must advance")
   }
 
   private static func siftDown(_ heap: inout [Event]) {
-    let moved = heap[0]
+    let event = heap[0]
     var parent = 0
     while 2 * parent + 1 < heap.count {
       var child = 2 * parent + 1
       if child + 1 < heap.count, heap[child + 1] < heap[child] { child += 1 }
-      guard heap[child] < moved else { break }
+      guard heap[child] < event else { break }
       heap[parent] = heap[child]
       parent = child
     }
-    heap[parent] = moved
+    heap[parent] = event
   }
 }

@@ -1,9 +1,9 @@
 import Engine
 
-/// A thousand nodes. Ten times a second, each sends the highest number that it knows to three others.
+/// Benchmark workload W2: 1,000 gossiping nodes. Ten times a second, each sends the highest number it knows
+/// to three random peers.
 ///
-/// Source: workload W2 of the engine's measurements.
-/// Left out: everything but messages, one timer a node, and loss.
+/// It exercises only messages, message loss and one timer per node.
 struct Gossip: System {
   static let description = SystemDescription.workload(
     name: "gossip-thousand", version: 1, title: "A thousand nodes that tell three others", nodes: 1_000)
@@ -12,17 +12,21 @@ struct Gossip: System {
     Member(count: nodes.count)
   }
 
+  /// A node that increments its number in each round and gossips it.
   struct Member: WorkloadNode {
     enum Message: NamedKinds {
       case rumor(Int)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case round }
+
     let count: Int
     var value = 0
 
     mutating func start(_ io: inout Effects<Self>) {
       io.setTimer(.round, after: .microseconds(io.random.microseconds(0, through: 100_000)))
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       value += 1
       for _ in 0..<3 {
@@ -31,9 +35,10 @@ struct Gossip: System {
       }
       io.setTimer(.round, after: .microseconds(io.random.microseconds(90_000, through: 110_000)))
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      guard case .rumor(let heard) = message else { return }
-      value = max(value, heard)
+      guard case .rumor(let peerValue) = message else { return }
+      value = max(value, peerValue)
     }
   }
 }

@@ -1,10 +1,9 @@
 import Engine
 
-/// Two hundred groups of five nodes. Each heartbeat of a leader resets the election timers of its four
-/// followers. This measures the cost of timers that hardly ever fire.
+/// Benchmark workload W3: 200 groups of five nodes, in which each heartbeat from a leader resets the election
+/// timers of its four followers.
 ///
-/// Source: workload W3 of the engine's measurements.
-/// Left out: everything but heartbeats and timers.
+/// It measures the cost of timers that almost never fire.
 struct TimerChurn: System {
   static let description = SystemDescription.workload(
     name: "timer-churn", version: 1, title: "Heartbeats that set timers anew", nodes: 1_000)
@@ -14,11 +13,10 @@ struct TimerChurn: System {
   }
 }
 
-/// Five nodes whose leader sends heartbeats and gets answers, like an idle Raft group.
+/// Benchmark workload W4: five nodes that exchange heartbeats and responses like an idle Raft cluster.
 ///
-/// Source: workload W4 of the engine's measurements; the times are those of Ongaro & Ousterhout, USENIX ATC
+/// It models only that traffic and the election timers. The timing follows Ongaro & Ousterhout, USENIX ATC
 /// 2014, section 9.3.
-/// Left out: everything but heartbeats, their answers and the election timers.
 struct RaftShaped: System {
   static let description = SystemDescription.workload(
     name: "raft-shaped", version: 1, title: "Five nodes with heartbeats and answers", nodes: 5)
@@ -28,14 +26,16 @@ struct RaftShaped: System {
   }
 }
 
-/// A leader, or one of its four followers.
+/// A node in a group of five: either the leader or one of its followers.
 struct GroupMember: WorkloadNode {
   enum Message: NamedKinds {
     case heartbeat, answer
   }
+
   enum Timer: String, CaseIterable, NamedKinds { case heartbeat, election }
+
   let leader: NodeID
-  /// The leader sends its first heartbeat within this time after the start, in microseconds.
+  /// The maximum delay before the leader's first heartbeat, in microseconds.
   let startsWithin: Int64
   let answers: Bool
   var count = 0
@@ -47,17 +47,23 @@ struct GroupMember: WorkloadNode {
       waitForLeader(&io)
     }
   }
+
   mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-    guard timer == .heartbeat else { return waitForLeader(&io) }
+    guard timer == .heartbeat else {
+      waitForLeader(&io)
+      return
+    }
     for follower in 1..<5 { io.send(.heartbeat, to: NodeID(leader.index + follower)) }
     io.setTimer(.heartbeat, after: .milliseconds(50))
   }
+
   mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
     count += 1
     guard message == .heartbeat else { return }
     waitForLeader(&io)
     if answers { io.send(.answer, to: sender) }
   }
+
   private func waitForLeader(_ io: inout Effects<Self>) {
     io.setTimer(.election, after: .microseconds(io.random.microseconds(150_000, through: 300_000)))
   }

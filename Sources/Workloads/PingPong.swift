@@ -1,9 +1,8 @@
 import Engine
 
-/// Pairs of nodes that send a message back and forth. This measures the cost of a message.
+/// Benchmark workload W1: pairs of nodes that bounce a message back and forth.
 ///
-/// Source: workload W1 of the engine's measurements.
-/// Left out: everything but messages.
+/// It measures the cost of a message and nothing else.
 struct PingPong: System {
   static let description = SystemDescription.workload(
     name: "ping-pong", version: 1, title: "Pairs that pass a ball to and fro", nodes: 200)
@@ -12,11 +11,14 @@ struct PingPong: System {
     Player(partner: NodeID(id.index ^ 1), serves: id.index % 2 == 0)
   }
 
+  /// A node that returns every ball it receives.
   struct Player: WorkloadNode {
     enum Message: NamedKinds {
       case ball(Int)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case none }
+
     let partner: NodeID
     let serves: Bool
     var count = 0
@@ -24,6 +26,7 @@ struct PingPong: System {
     mutating func start(_ io: inout Effects<Self>) {
       if serves { io.send(.ball(0), to: partner) }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       guard case .ball(let number) = message else { return }
       count += 1

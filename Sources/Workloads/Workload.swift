@@ -1,6 +1,6 @@
 import Engine
 
-/// The workloads that measure the engine. Their systems do little more than send messages and set timers.
+/// The engine's benchmark workloads. Their systems do little more than send messages and set timers.
 package enum Workload: String, CaseIterable, Sendable {
   case pingPong = "W1"
   case gossip = "W2"
@@ -16,7 +16,7 @@ package enum Workload: String, CaseIterable, Sendable {
     }
   }
 
-  /// The delay and the loss of all links.
+  /// The delay and loss rate of every link.
   package var links: LinkChange {
     switch self {
     case .gossip: LinkChange(delay: .uniform(1_000, 50_000), lossPPM: 10_000)
@@ -24,7 +24,8 @@ package enum Workload: String, CaseIterable, Sendable {
     }
   }
 
-  /// The number of events in a measured run: the start, and two million deliveries (W3: two million events).
+  /// The number of events in a benchmark run: startup, then two million deliveries (for W3, two million
+  /// events).
   package var events: Int {
     switch self {
     case .pingPong: 2_000_200
@@ -35,7 +36,7 @@ package enum Workload: String, CaseIterable, Sendable {
   }
 }
 
-/// A node of a workload. It serves no requests, and has nothing to inspect.
+/// A node in a benchmark workload. It serves no requests and has no fields to inspect.
 protocol WorkloadNode: Node where Request == Never, Disk == Void {}
 
 extension WorkloadNode {
@@ -47,6 +48,7 @@ extension System where Process: WorkloadNode {
 }
 
 extension SystemDescription {
+  /// Returns a minimal description for a workload whose nodes are named `n1`, `n2` and so on.
   static func workload(name: String, version: Int, title: String, nodes: Int) -> SystemDescription {
     SystemDescription(
       name: name, version: version, title: title, summary: title, sources: [], leftOut: "", shape: .row,

@@ -1,23 +1,25 @@
 import Engine
 
-/// A server that, with `dedupe atomic`, makes each payment at most once, however often the caller tries.
+/// A payment server that, with `dedupe atomic`, applies each payment at most once, no matter how often the
+/// client retries.
 ///
-/// The caller tries again when no answer comes. All tries of a call carry the same idempotency key, `k1` for
-/// the first call. The server applies a payment in one event and answers in the next. With `dedupe atomic`,
-/// it writes the key to its table together with the ledger entry, and answers a known key without paying
-/// again. With `separate`, the key reaches the disk only with the answer, so a crash in between loses it.
-/// With `off` there is no table: the classic bug. The table forgets a key after `key_ttl` on the server's
-/// own clock.
+/// The client retries when it gets no response. Every attempt at a call carries the same idempotency key
+/// (`k1` for the first call). The server applies a payment in one event and responds in the next. With
+/// `dedupe atomic`, it stores the key together with the ledger entry, and responds to a duplicate without
+/// charging again. With `separate`, it stores the key only when it responds, so a crash in between loses the
+/// key. With `off`, it stores no keys (the classic bug). Keys expire after `key_ttl`, by the server's clock.
 ///
-/// As in Birrell & Nelson, all attempts of a call share an identifier that the callee remembers.
+/// As in Birrell & Nelson, all attempts at a call share an identifier that the callee remembers.
 struct RPC: System {
   enum Dedupe: String, CaseIterable, Sendable { case off, atomic, separate }
+
   var dedupe = Dedupe.atomic
   var keyTTL = Duration.seconds(86_400)
   var service = Duration.milliseconds(10)
   var opening = 500
 
   init() {}
+
   static let description = SystemDescription(
     name: "rpc", version: 3, title: "RPC retries and idempotency",
     summary: "A client asks the server to pay for an order, and retries if it gets no response.",
@@ -28,8 +30,10 @@ struct RPC: System {
     leftOut: "overdraft checks (the balance can go negative)", shape: .row, nodes: ["server"],
     clients: [Client(name: "user", near: "server", timeout: .seconds(1), tries: 3)],
     examples: ["pay o1 100", "check o1"])
+
   static let latency = Duration.milliseconds(50)
   static let keepsOnlyLastWrite = false
+
   static let parameters: [Parameter<RPC>] = [
     .choice(
       "dedupe", \.dedupe,
@@ -42,6 +46,7 @@ struct RPC: System {
       "how long the server takes to process an event"),
     .count("opening", \.opening, 0...1_000_000, "the opening balance"),
   ]
+
   static let metrics: [Metric<RPC>] = [
     Metric("balance", .int, "the first server's balance") { run in
       .int(run.replicas.first?.disk?.balance ?? run.system.opening)
@@ -55,6 +60,7 @@ struct RPC: System {
       .text(notebook(of: run))
     },
   ]
+
   static let tables: [Table<RPC>] = [
     Table(
       "ledger", "every entry of the servers' ledgers, oldest first",
@@ -69,28 +75,36 @@ struct RPC: System {
       }
     }
   ]
+
   static let invariants = [
     Invariant<Server>("no request is charged twice") { servers in
       let keys = servers.flatMap { $0.disk.ledger.map(\.key) }
       return Set(keys).count == keys.count
     }
   ]
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+
   static let eventualInvariants = [
     Invariant<Server>("every payment gets a response") { servers in servers.allSatisfy(\.open.isEmpty) }
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     switch power {
     case .restart(let disk): Server(bank: self, disk: disk)
     case .first, .wiped: Server(bank: self, disk: Server.Disk(balance: opening))
     }
   }
+
   func adjust(_ node: inout Server) { node.bank = self }
+
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     .numbers(replicas.flatMap { $0.disk?.ledger.map(\.key) ?? [] })
   }
-  /// A check returns the list of all amounts that were paid for the order, so this list is empty.
+
+  /// `check` returns the amounts paid for an order, which start out as an empty list.
   static func initial(of key: String) -> Value { .list([]) }
+
   fileprivate static func name(ofKey number: Int) -> String { "k\(number + 1)" }
 
   enum Request: ClientRequest {
@@ -103,6 +117,7 @@ struct RPC: System {
         Usage("check", ["ORDER"], "returns the amounts paid for the order"),
       ]
     }
+
     init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("pay", 3):
@@ -112,65 +127,76 @@ struct RPC: System {
       default: return nil
       }
     }
+
     var effect: Operation.Effect { if case .check = self { .read } else { .write } }
+
     var key: String? {
       switch self {
       case .pay(let order, _), .check(let order): order
       }
     }
+
     var input: Value? { if case .pay(_, let amount) = self { .int(amount) } else { nil } }
   }
 
+  /// The payment server, which keeps a balance, a ledger and a table of idempotency keys.
   struct Server: Node {
     typealias Request = RPC.Request
+
     /// Servers do not send messages to each other.
     enum Message: NamedKinds {}
+
     enum Timer: Hashable, NamedKinds {
       case respond(CallID)
     }
+
+    /// One payment in the ledger.
     struct Entry: Equatable, Sendable {
       let order: String
       let amount: Int
       let at: Instant
-      /// The number of the client's call, which all tries share.
+      /// The idempotency key: the client's call number, which every attempt shares.
       let key: Int
     }
-    /// A key that was served, with the balance that was the answer.
+
+    /// An idempotency key with the balance that was returned for it.
     struct Known: Equatable, Sendable {
       let key: Int
       let at: Instant
       let balance: Int
     }
+
     struct Disk: Sendable, Readable {
       var balance: Int
       var ledger: [Entry] = []
       var keys: [Known] = []
 
-      /// The balance, and the newest entries of the ledger and of the table of keys.
+      /// The balance, followed by the most recent ledger entries and idempotency keys.
       var fields: [Field] {
-        let paid = ledger.suffix(8).map { entry -> [Value] in
+        let ledgerRows = ledger.suffix(8).map { entry -> [Value] in
           [
             .text("\(entry.order)=\(entry.amount)"), .text(RPC.name(ofKey: entry.key)),
             .time(entry.at - .zero),
           ]
         }
-        let known = keys.suffix(8).map { known -> [Value] in
-          [.text(RPC.name(ofKey: known.key)), .text("result"), .int(known.balance)]
+        let keyRows = keys.suffix(8).map { result -> [Value] in
+          [.text(RPC.name(ofKey: result.key)), .text("result"), .int(result.balance)]
         }
         return [
-          Field(name: "balance", value: .int(balance)), Field(name: "ledger", value: .table(paid)),
-          Field(name: "keys", value: .table(known)),
+          Field(name: "balance", value: .int(balance)), Field(name: "ledger", value: .table(ledgerRows)),
+          Field(name: "keys", value: .table(keyRows)),
         ]
       }
     }
 
     fileprivate(set) var bank: RPC
     private(set) var disk: Disk
-    /// The payments that are applied and not answered yet. They are in memory, so a crash loses them.
-    fileprivate private(set) var open: [(call: CallID, known: Known)] = []
+    /// Payments that have been applied but not yet acknowledged. They're only in memory, so a crash loses
+    /// them.
+    fileprivate private(set) var open: [(call: CallID, result: Known)] = []
 
-    init(bank: RPC, disk: Disk) {
-      self.bank = bank
+    init(bank settings: RPC, disk: Disk) {
+      self.bank = settings
       self.disk = disk
     }
 
@@ -184,11 +210,13 @@ struct RPC: System {
       },
       NodeField("unacked", .int, "payments applied but not yet acknowledged") { .int($0.open.count) },
     ]
+
     var badge: Badge {
-      let isDoubled = Set(disk.ledger.map(\.key)).count < disk.ledger.count
-      if isDoubled { return Badge("DUPE", tone: .bad) }
+      let hasDoubleCharge = Set(disk.ledger.map(\.key)).count < disk.ledger.count
+      if hasDoubleCharge { return Badge("DUPE", tone: .bad) }
       return open.isEmpty ? Badge("BANK") : Badge("BUSY", tone: .waiting)
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .check(let order):
@@ -196,35 +224,40 @@ struct RPC: System {
       case .pay(let order, let amount): pay(order, amount, call, &io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {}
 
     private mutating func pay(_ order: String, _ amount: Int, _ call: CallID, _ io: inout Effects<Self>) {
       let name = RPC.name(ofKey: call.number)
       forgetOldKeys(at: io.clock)
-      if bank.dedupe != .off, let known = known(call.number) {
+      if bank.dedupe != .off, let result = known(call.number) {
         io.note("recognizes \(name) as a duplicate and returns the stored result")
-        return io.reply(.int(known.balance), to: call)
+        io.reply(.int(result.balance), to: call)
+        return
       }
       disk.balance -= amount
       disk.ledger.append(Entry(order: order, amount: amount, at: io.clock, key: call.number))
-      let known = Known(key: call.number, at: io.clock, balance: disk.balance)
-      if bank.dedupe == .atomic { disk.keys.append(known) }
+      let result = Known(key: call.number, at: io.clock, balance: disk.balance)
+      if bank.dedupe == .atomic { disk.keys.append(result) }
       io.note("pays \(amount) for \(order) (\(name)): \(disk.balance) left")
-      open.append((call, known))
+      open.append((call, result))
       io.setTimer(.respond(call), after: .zero)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       guard case .respond(let call) = timer, let index = open.firstIndex(where: { $0.call == call }) else {
         return
       }
-      let known = open.remove(at: index).known
-      if bank.dedupe == .separate { disk.keys.append(known) }
-      io.reply(.int(known.balance), to: call)
+      let result = open.remove(at: index).result
+      if bank.dedupe == .separate { disk.keys.append(result) }
+      io.reply(.int(result.balance), to: call)
     }
-    /// Returns the key from the table, or from a payment that is not answered yet.
+
+    /// Looks up a key's result in the table, and then among the unacknowledged payments.
     private func known(_ key: Int) -> Known? {
-      disk.keys.last { $0.key == key } ?? open.last { $0.known.key == key }?.known
+      disk.keys.last { $0.key == key } ?? open.last { $0.result.key == key }?.result
     }
+
     private mutating func forgetOldKeys(at now: Instant) {
       disk.keys.removeAll { now - $0.at >= bank.keyTTL }
     }
@@ -232,15 +265,16 @@ struct RPC: System {
 }
 
 extension RPC {
-  /// The reason why a caller got no answer in time.
+  /// Why a client timed out.
   enum TimeoutCause: String, CaseIterable, Sendable {
     case requestLost = "request_lost"
     case replyLost = "reply_lost"
     case crashed, slow
-    /// The server paid, and crashed before it could answer.
+    /// The server applied the payment, then crashed before responding.
     case crashedAfter = "crashed_after"
 
-    /// Finds the reason for the last try of the last operation; nil if that operation has not timed out.
+    /// Diagnoses the final attempt of the most recent operation. Returns nil if that operation didn't time
+    /// out.
     init?(in run: Simulation<RPC>) {
       guard run.operationCount > 0 else { return nil }
       let operation = run.operation(run.operationCount - 1)
@@ -249,27 +283,28 @@ extension RPC {
           $0.kind == .send && $0.node == operation.client && $0.message?.kind == operation.kind
         })
       else { return nil }
-      let later = (request.index..<run.traceCount).map(run.traceEvent)
+      let eventsSinceRequest = (request.index..<run.traceCount).map(run.traceEvent)
       let server = operation.node
       guard
-        let arrival = later.first(where: {
+        let arrival = eventsSinceRequest.first(where: {
           $0.kind == .receive && $0.node == server && $0.message?.original == request.message
         })
       else {
-        let loss = later.first { $0.kind == .lost && $0.message?.original == request.message }
+        let loss = eventsSinceRequest.first { $0.kind == .lost && $0.message?.original == request.message }
         self = TimeoutCause(losing: loss, in: run)
         return
       }
-      let after = later.drop { $0.index <= arrival.index }
-      guard let reply = after.first(where: { $0.kind == .send && $0.node == server }) else {
-        let isGone = run.node(server).condition == .down || after.contains { $0.kind == .boot }
-        self = isGone ? .crashedAfter : .slow
+      let eventsAfterArrival = eventsSinceRequest.drop { $0.index <= arrival.index }
+      guard let reply = eventsAfterArrival.first(where: { $0.kind == .send && $0.node == server }) else {
+        let didCrash = run.node(server).condition == .down || eventsAfterArrival.contains { $0.kind == .boot }
+        self = didCrash ? .crashedAfter : .slow
         return
       }
-      self = after.contains { $0.kind == .lost && $0.message == reply.message } ? .replyLost : .slow
+      let isReplyLost = eventsAfterArrival.contains { $0.kind == .lost && $0.message == reply.message }
+      self = isReplyLost ? .replyLost : .slow
     }
 
-    /// Finds the reason for a request that was never handled. If it was not lost, it is still on its way.
+    /// Diagnoses a request that the server never handled. If it wasn't lost, it's still in flight.
     private init(losing loss: TraceEvent?, in run: Simulation<RPC>) {
       guard let loss else {
         self = .slow
@@ -280,16 +315,16 @@ extension RPC {
     }
   }
 
-  /// Returns all questions and answers of the first client as text, such as `o1: no response in 1s`.
+  /// Describes the first client's requests and their outcomes, such as `o1: no response in 1s`.
   private static func notebook(of run: Simulation<RPC>) -> String {
     (0..<run.operationCount).map(run.operation).filter { $0.client.index == run.roster.nodes.count }
       .map { operation in
-        let words = (operation.kind == "pay" ? "" : "\(operation.kind) ") + (operation.key ?? "")
-        let took = operation.returned.map { ($0 - operation.invoked).text } ?? ""
+        let label = (operation.kind == "pay" ? "" : "\(operation.kind) ") + (operation.key ?? "")
+        let elapsed = operation.returned.map { ($0 - operation.invoked).text } ?? ""
         return switch operation.status {
-        case .pending: "\(words): waiting"
-        case .timeout: "\(words): no response in \(took)"
-        default: "\(words): \(operation.status.text) \(operation.output ?? .none) after \(took)"
+        case .pending: "\(label): waiting"
+        case .timeout: "\(label): no response in \(elapsed)"
+        default: "\(label): \(operation.status.text) \(operation.output ?? .none) after \(elapsed)"
         }
       }.joined(separator: "; ")
   }

@@ -1,12 +1,12 @@
 import Engine
 
-/// Three replicas that answer as one store and, with `ack majority`, lose no acknowledged write.
+/// A key-value store with three replicas that, with `ack majority`, never loses an acknowledged write.
 ///
-/// One replica is the leader. It takes all writes and copies its log to the others. A read is answered from
-/// the replica's own copy (`reads own`) or by the leader (`reads leader`). A write is acknowledged when a
-/// majority holds it (`ack majority`), or at once (`ack at_once`: the classic bug). With `checksum on`, a
-/// replica drops damaged messages, and after a restart it removes an entry that a crash left half written.
-/// With `checksum off` it accepts both (the other classic bug).
+/// The leader handles every write and replicates its log to the followers. Reads are served by the replica
+/// that receives them (`reads own`) or by the leader (`reads leader`). A write is acknowledged once a
+/// majority has it (`ack majority`) or immediately (`ack at_once`, the classic bug). With `checksum on`, a
+/// replica drops corrupted messages, and discards a torn log entry when it restarts. With `checksum off`, it
+/// accepts both (the other classic bug).
 ///
 /// The log follows Schneider, Computing Surveys 1990.
 struct ReplicatedKV: System {
@@ -14,7 +14,9 @@ struct ReplicatedKV: System {
     case majority
     case atOnce = "at_once"
   }
+
   enum Reading: String, CaseIterable, Sendable { case own, leader }
+
   var ack = Acknowledgement.majority
   var reads = Reading.own
   var persist = true
@@ -22,6 +24,7 @@ struct ReplicatedKV: System {
   var retry = Duration.milliseconds(200)
 
   init() {}
+
   static let description = SystemDescription(
     name: "replicated-kv", version: 4, title: "Replicated key-value store",
     summary: "The leader, n1, replicates every write to n2 and n3. Any replica can serve reads.",
@@ -30,7 +33,9 @@ struct ReplicatedKV: System {
     shape: .ring, nodes: ["n1", "n2", "n3"],
     clients: [Client(name: "user", near: "n2", timeout: .milliseconds(500), tries: 2)],
     examples: ["read greeting", "write greeting bye"], firstVoter: 0)
+
   static let latency = Duration.milliseconds(20)
+
   static let parameters: [Parameter<ReplicatedKV>] = [
     .choice("ack", \.ack, "when the leader acknowledges a write: once a majority has it, or immediately"),
     .choice(
@@ -41,6 +46,7 @@ struct ReplicatedKV: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)), "how long the leader waits before resending"
     ),
   ]
+
   static let invariants = [
     Invariant<Server>("every replica's log is a prefix of the leader's, or vice versa") {
       servers in
@@ -51,55 +57,66 @@ struct ReplicatedKV: System {
     },
     Invariant("acknowledged writes are on disk on a majority of replicas") { servers in
       guard let leader = servers.first(where: \.isLeader), leader.acknowledged > 0 else { return true }
-      // The disk of a crashed replica may hold the write too.
-      let unseen = leader.nodes.count - servers.count
-      return servers.count { $0.disk.log.count >= leader.acknowledged } + unseen >= leader.majority
+      // Crashed replicas aren't listed, but their disks may hold the write too.
+      let crashedCount = leader.nodes.count - servers.count
+      return servers.count { $0.disk.log.count >= leader.acknowledged } + crashedCount >= leader.majority
     },
   ]
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked]
   static let survives = FaultKind.allCases.filter { FaultKind.usual.contains($0) || $0 == .corrupt }
+
   static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same log") { servers in
       servers.allSatisfy { $0.disk.log == servers.first?.disk.log }
     }
   ]
-  /// Settling takes long because a replica that is behind gets only one write in each round trip.
+
+  /// Recovery is slow, because a lagging replica catches up by only one write per round trip.
   static let settling = Duration.seconds(15)
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk(log: [])
-    var lost: Entry?
+    var tornEntry: Entry?
     switch power {
     case .first:
       disk.log = [Self.first]
       return Server(id: id, nodes: nodes, store: self, disk: disk, held: 1)
-    case .restart(let kept) where persist:
-      disk = kept
-      if disk.isTorn, checksum { lost = disk.log.popLast() }
+    case .restart(let savedDisk) where persist:
+      disk = savedDisk
+      if disk.isTorn, checksum { tornEntry = disk.log.popLast() }
       disk.isTorn = false
     case .restart, .wiped: break
     }
     var server = Server(id: id, nodes: nodes, store: self, disk: disk)
-    server.cutOff = lost
+    server.cutOff = tornEntry
     return server
   }
+
   func adjust(_ node: inout Server) { node.store = self }
+
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    // The leader's log decides which writes will be served, even while the leader is down.
-    var rest = (replicas.first?.disk?.log ?? [])[...]
-    var latest: [String: Value] = [:]
+    // The leader's log determines which writes survive, even while the leader is down.
+    var unreadEntries = (replicas.first?.disk?.log ?? [])[...]
+    var latestValues: [String: Value] = [:]
     return .writes { write in
       guard let key = write.key else { return false }
       // All keys share one backward pass over the log, so each entry is read only once.
-      while latest[key] == nil, let entry = rest.popLast() {
-        if latest[entry.key] == nil { latest[entry.key] = .text(entry.value) }
+      while latestValues[key] == nil, let entry = unreadEntries.popLast() {
+        if latestValues[entry.key] == nil { latestValues[entry.key] = .text(entry.value) }
       }
-      return latest[key].map { $0 == write.input } ?? false
+      guard let value = latestValues[key] else { return false }
+      return value == write.input
     }
   }
+
   private static let first = Entry(key: "greeting", value: "hello")
+
   static func initial(of key: String) -> Value { key == first.key ? .text(first.value) : .none }
+
   var detectsCorruption: Bool { checksum }
-  /// A damaged message has one flipped bit.
+
+  /// Corrupts a message by flipping one bit.
   static let damage: Damage<Server>? = { content, random in
     switch content {
     case .message(.forward(.write(let key, let value), let call)):
@@ -117,37 +134,42 @@ struct ReplicatedKV: System {
     case .reply(let value): .reply(.text(value == .none ? "?" : bitFlipped(value.description, &random)))
     }
   }
+
   /// A torn write keeps only the first half of the last entry's value.
-  static let tornWrite: TornWrite<Server>? = { disk, before in
-    guard let before, let last = disk.log.last, disk.log != before.log else { return disk }
-    let half = Entry(key: last.key, value: String(last.value.prefix(last.value.count / 2)))
-    return Server.Disk(log: disk.log.dropLast() + [half], isTorn: true)
+  static let tornWrite: TornWrite<Server>? = { disk, previousDisk in
+    guard let previousDisk, let last = disk.log.last, disk.log != previousDisk.log else { return disk }
+    let tornEntry = Entry(key: last.key, value: String(last.value.prefix(last.value.count / 2)))
+    return Server.Disk(log: disk.log.dropLast() + [tornEntry], isTorn: true)
   }
 
+  /// A replica. The first one is always the leader.
   struct Server: Node {
     typealias Request = KeyValueRequest
+
     enum Message: NamedKinds {
-      /// A client's request that is forwarded to the leader.
+      /// A client request, forwarded to the leader.
       case forward(KeyValueRequest, CallID)
       case replicate(index: Int, entry: Entry)
-      /// The number of entries that this replica holds, up to the entry that it acknowledges.
+      /// Confirms that the sender holds the first `count` entries.
       case ack(count: Int)
-      /// Asks the leader for the entries after the first `count`. A follower sends it after a restart, or
-      /// when an entry would leave a gap, because the leader may assume another number.
+      /// Asks the leader for the entries after the first `count`. A follower sends this after a restart, or
+      /// when an entry would leave a gap in its log, to correct the leader's record of its progress.
       case catchUp(count: Int)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case retry }
+
     struct Disk: Sendable {
       var log: [Entry]
       /// Whether a crash left the last entry half written, so that its checksum is wrong.
       var isTorn = false
 
-      /// The last entry of each key, in the order of their first ones.
+      /// The latest entry for each key, in the order the keys were first written.
       fileprivate var values: [Value] {
         var latest: [Entry] = []
         for entry in log {
-          if let place = latest.firstIndex(where: { $0.key == entry.key }) {
-            latest[place] = entry
+          if let index = latest.firstIndex(where: { $0.key == entry.key }) {
+            latest[index] = entry
           } else {
             latest.append(entry)
           }
@@ -160,33 +182,37 @@ struct ReplicatedKV: System {
     let nodes: [NodeID]
     fileprivate(set) var store: ReplicatedKV
     private(set) var disk: Disk
-    /// On the leader: the number of entries that each replica has confirmed.
+    /// On the leader: how many entries each replica has confirmed.
     private var held: [Int]
+    /// On the leader: unacknowledged writes, each with the log length that a majority must reach.
     private var waiting: [(call: CallID, count: Int)] = []
-    /// On the leader: the length of the log up to the last write that it has acknowledged since it started.
+    /// On the leader: the log length as of the last write acknowledged since it started.
     fileprivate private(set) var acknowledged = 0
-    /// Whether this replica must tell the leader at the start how many entries it holds.
+    /// Whether this replica must report its log length to the leader on startup.
     private let hasNews: Bool
-    /// The half-written entry that was removed at power-on.
+    /// The torn entry that was discarded on restart, if any.
     fileprivate(set) var cutOff: Entry?
 
-    /// - Parameter held: The number of entries that the leader assumes every replica to hold.
-    init(id: NodeID, nodes: [NodeID], store: ReplicatedKV, disk: Disk, held: Int = 0) {
+    /// - Parameter initialCount: How many entries the leader assumes each replica already has.
+    init(id: NodeID, nodes: [NodeID], store settings: ReplicatedKV, disk: Disk, held initialCount: Int = 0) {
       self.id = id
       self.nodes = nodes
-      self.store = store
+      self.store = settings
       self.disk = disk
-      self.held = nodes.map { _ in held }
-      hasNews = held == 0
+      self.held = nodes.map { _ in initialCount }
+      hasNews = initialCount == 0
     }
+
     var isLeader: Bool { id == nodes.first }
     fileprivate var majority: Int { nodes.count / 2 + 1 }
+
     /// The number of entries that a majority holds.
     private var safeCount: Int {
       var counts = held
       counts[id.index] = disk.log.count
       return counts.sorted(by: >)[majority - 1]
     }
+
     private func value(of key: String) -> String? { disk.log.last { $0.key == key }?.value }
 
     static let fields: [NodeField<Server>] = [
@@ -201,15 +227,18 @@ struct ReplicatedKV: System {
         $0.isLeader ? .int(min($0.safeCount, $0.disk.log.count)) : .none
       },
     ]
+
     var badge: Badge { isLeader ? Badge("LEAD", tone: .strong) : Badge("FOLL") }
+
     mutating func start(_ io: inout Effects<Self>) {
-      if let cutOff { io.note("discards \(cutOff.text), a torn write") }
+      if let entry = cutOff { io.note("discards \(entry.text), a torn write") }
       if isLeader {
         resend(&io)
       } else if hasNews {
         io.send(.catchUp(count: disk.log.count), to: nodes[0])
       }
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .read where store.reads == .leader && !isLeader:
@@ -222,13 +251,17 @@ struct ReplicatedKV: System {
       case .write(let key, let value): append(Entry(key: key, value: value, call: call.number), call, &io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .forward(.write(let key, let value), let call):
         append(Entry(key: key, value: value, call: call.number), call, &io)
       case .forward(.read(let key), let call): answer(key, call, &io)
       case .replicate(let index, let entry):
-        guard index <= disk.log.count else { return io.send(.catchUp(count: disk.log.count), to: sender) }
+        guard index <= disk.log.count else {
+          io.send(.catchUp(count: disk.log.count), to: sender)
+          return
+        }
         if index == disk.log.count || disk.log[index] != entry {
           disk.log.removeSubrange(index...)
           disk.log.append(entry)
@@ -236,8 +269,8 @@ struct ReplicatedKV: System {
         }
         io.send(.ack(count: min(disk.log.count, index + 1)), to: sender)
       case .ack(let count):
-        // Only a new count is answered with another entry. If duplicates were answered too, messages would
-        // multiply without end (Sorcerer's Apprentice Syndrome, RFC 1123, 4.2.3.1).
+        // Send the next entry only when the count advances. Responding to duplicate acks would multiply
+        // messages without bound (Sorcerer's Apprentice Syndrome, RFC 1123, 4.2.3.1).
         guard isLeader, count > held[sender.index] else { return }
         held[sender.index] = min(count, disk.log.count)
         acknowledge(&io)
@@ -248,15 +281,17 @@ struct ReplicatedKV: System {
         replicateNext(to: sender, &io)
       }
     }
+
     private func answer(_ key: String, _ call: CallID, _ io: inout Effects<Self>) {
       io.reply(value(of: key).map(Value.text) ?? .none, to: call)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { resend(&io) }
 
     private mutating func append(_ entry: Entry, _ call: CallID, _ io: inout Effects<Self>) {
-      // A request that arrives again is answered again, but its write would replace later ones.
-      let known = disk.log.lastIndex { $0.call == entry.call }
-      if known == nil {
+      // Acknowledge a retried request, but don't append it again: it would overwrite later writes.
+      let existingIndex = disk.log.lastIndex { $0.call == entry.call }
+      if existingIndex == nil {
         disk.log.append(entry)
         for peer in nodes where peer != id { replicateNext(to: peer, &io) }
         io.setTimer(.retry, after: store.retry)
@@ -266,27 +301,31 @@ struct ReplicatedKV: System {
         acknowledged = disk.log.count
         io.reply(.none, to: call)
       } else {
-        waiting.append((call, known.map { $0 + 1 } ?? disk.log.count))
+        let index = existingIndex ?? disk.log.count - 1
+        waiting.append((call, index + 1))
         acknowledge(&io)
       }
     }
+
     private mutating func acknowledge(_ io: inout Effects<Self>) {
-      let safe = safeCount
-      for (call, count) in waiting where count <= safe {
+      let committed = safeCount
+      for (call, count) in waiting where count <= committed {
         io.reply(.none, to: call)
         acknowledged = max(acknowledged, count)
       }
-      waiting.removeAll { $0.count <= safe }
+      waiting.removeAll { $0.count <= committed }
     }
+
     private func replicateNext(to peer: NodeID, _ io: inout Effects<Self>) {
       let index = held[peer.index]
       if index < disk.log.count { io.send(.replicate(index: index, entry: disk.log[index]), to: peer) }
     }
-    /// Resends entries, because the network may have lost an entry or its ack.
+
+    /// Resends the next entry to each lagging follower, in case the entry or its ack was lost.
     private func resend(_ io: inout Effects<Self>) {
-      let behind = nodes.filter { $0 != id && held[$0.index] < disk.log.count }
-      for peer in behind { replicateNext(to: peer, &io) }
-      if !behind.isEmpty { io.setTimer(.retry, after: store.retry) }
+      let laggingPeers = nodes.filter { $0 != id && held[$0.index] < disk.log.count }
+      for peer in laggingPeers { replicateNext(to: peer, &io) }
+      if !laggingPeers.isEmpty { io.setTimer(.retry, after: store.retry) }
     }
   }
 }

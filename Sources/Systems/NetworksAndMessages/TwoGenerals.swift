@@ -1,17 +1,19 @@
 import Engine
 
-/// The two generals' problem: if messengers can be lost, no number of them guarantees a joint attack.
+/// The Two Generals problem: if messengers can be captured, no number of them guarantees a coordinated
+/// attack.
 ///
 /// The generals win if both attack at dawn, and lose if only one does. g1 sends the plan, and each message is
-/// answered by one more, up to `k` acknowledgements. At dawn a general attacks if it has sent or received the
-/// message that its rule names. `knows` is the depth of its knowledge: 1 is "I know", 2 is "I know that he
-/// knows", and each message that arrives adds one. A messenger takes 1 s, which stands for an hour.
+/// acknowledged in turn, up to `k` acknowledgments. At dawn, a general attacks if it has sent or received the
+/// message that its rule requires. `knows` is its depth of knowledge: 1 is "I know", 2 is "I know that he
+/// knows", and each delivered message adds a level. A messenger takes 1 s, which represents an hour.
 struct TwoGenerals: System {
   /// The message that a general must have sent or received to attack.
   enum Rule: String, CaseIterable, Sendable {
     case last, first, second, third, fourth, fifth, sixth, seventh, never
 
-    /// Returns the number of that message, where the plan is 1; nil if `k` acknowledgements do not reach it.
+    /// Returns the required message's number, counting the plan as 1, or nil if an exchange with `k`
+    /// acknowledgments has no such message.
     func message(of k: Int) -> Int? {
       switch self {
       case .last: return k + 1
@@ -22,6 +24,7 @@ struct TwoGenerals: System {
       }
     }
   }
+
   var k = 1
   var g1Rule = Rule.last
   var g2Rule = Rule.last
@@ -30,6 +33,7 @@ struct TwoGenerals: System {
   var nights = 1
 
   init() {}
+
   static let description = SystemDescription(
     name: "two-generals", version: 3, title: "The Two Generals problem",
     summary: "g1 tells g2 to attack at dawn, but any messenger can be captured.",
@@ -40,7 +44,9 @@ struct TwoGenerals: System {
       "Halpern & Moses, Knowledge and Common Knowledge in a Distributed Environment, JACM 1990",
     ],
     leftOut: "generals who lie", shape: .row, nodes: ["g1", "g2"])
+
   static let latency = Duration.seconds(1)
+
   static let parameters: [Parameter<TwoGenerals>] = [
     .count("k", \.k, 0...6, "how many acknowledgments go back and forth after the plan"),
     .choice("g1_rule", \.g1Rule, "g1 attacks if it has sent or received that message"),
@@ -49,11 +55,13 @@ struct TwoGenerals: System {
     .time("dawn", \.dawn, .seconds(1)...(.seconds(86_400)), "the time from dusk to dawn"),
     .count("nights", \.nights, 1...10_000, "how many nights to run, each with a new plan; a day lasts 1s"),
   ]
+
   static let metrics: [Metric<TwoGenerals>] = [
     Metric("dawns", .int, "dawns when both generals decided") { .int($0.dawns.count) },
     Metric("alone", .int, "dawns when one general attacked alone") { .int($0.dawns.alone) },
     Metric("victories", .int, "dawns when both attacked") { .int($0.dawns.victories) },
   ]
+
   static let invariants = [
     Invariant<General>("g2 attacks only if it has received the plan") { generals in
       generals.allSatisfy { $0.isFirst || $0.disk.decision != true || $0.disk.heard >= 1 }
@@ -63,93 +71,107 @@ struct TwoGenerals: System {
       return abs(generals[0].knows - generals[1].knows) <= 1
     },
   ]
+
   static let eventualInvariants = [
     Invariant<General>("both generals decide") { generals in
-      // In the nights after the first, they have not decided yet about the next dawn.
+      // Any decision counts, because after the first night the next dawn is still undecided.
       generals.allSatisfy { $0.disk.decisions.count > 0 }
     }
   ]
-  /// They decide at the first dawn, whatever has happened before. A clock can be some seconds late.
+
+  /// The generals always decide at the first dawn. The extra time allows for a clock that's a few seconds
+  /// behind.
   var recovery: Duration { Self.settling + dawn }
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<General.Disk>) -> General {
     var disk = General.Disk()
-    if case .restart(let kept) = power { disk = kept }
+    if case .restart(let savedDisk) = power { disk = savedDisk }
     return General(isFirst: id.index == 0, other: nodes.first { $0 != id }, war: self, disk: disk)
   }
+
   func adjust(_ node: inout General) { node.war = self }
 }
 
 extension Simulation<TwoGenerals> {
-  /// The results of the dawns that both generals have seen.
+  /// The outcomes of the dawns at which both generals decided.
   fileprivate var dawns: (count: Int, alone: Int, victories: Int) {
     let decisions = replicas.prefix(2).compactMap(\.disk?.decisions)
     guard decisions.count == 2 else { return (0, 0, 0) }
-    let (a, b) = (decisions[0], decisions[1])
-    let count = min(a.count, b.count)
-    let both = a.attacks(with: b)
-    let alone = a.differences(from: b)
-    return (count, alone, both)
+    let g1 = decisions[0]
+    let g2 = decisions[1]
+    return (count: min(g1.count, g2.count), alone: g1.differences(from: g2), victories: g1.attacks(with: g2))
   }
 }
 
-/// The decisions of a general at all dawns so far.
+/// A general's decisions at every dawn so far, stored as a bit set.
 struct Decisions: Sendable {
   private(set) var count = 0
-  /// One bit for each dawn: whether the general attacked.
+  /// One bit per dawn, set if the general attacked.
   private var words: [UInt64] = []
 
-  mutating func append(_ attacks: Bool) {
+  mutating func append(_ didAttack: Bool) {
     if count % 64 == 0 { words.append(0) }
-    if attacks { words[count / 64] |= 1 << UInt64(count % 64) }
+    if didAttack { words[count / 64] |= 1 << UInt64(count % 64) }
     count += 1
   }
-  /// Returns the number of dawns at which both attacked.
+
+  /// Returns the number of dawns at which both generals attacked.
   func attacks(with other: Decisions) -> Int {
     zip(words, other.words).reduce(0) { $0 + ($1.0 & $1.1).nonzeroBitCount }
   }
-  /// Returns the number of dawns at which exactly one attacked, among those that both have seen.
+
+  /// Returns the number of dawns at which both generals decided but only one attacked.
   func differences(from other: Decisions) -> Int {
-    let shared = min(count, other.count)
+    let sharedCount = min(count, other.count)
     var sum = 0
-    for (index, pair) in zip(words, other.words).enumerated() where index * 64 < shared {
-      let left = shared - index * 64
-      let seen = left >= 64 ? UInt64.max : (1 << UInt64(left)) - 1
-      sum += ((pair.0 ^ pair.1) & seen).nonzeroBitCount
+    for (index, pair) in zip(words, other.words).enumerated() where index * 64 < sharedCount {
+      let remaining = sharedCount - index * 64
+      let mask = remaining >= 64 ? UInt64.max : (1 << UInt64(remaining)) - 1
+      sum += ((pair.0 ^ pair.1) & mask).nonzeroBitCount
     }
     return sum
   }
 }
 
 extension TwoGenerals {
+  /// One of the two generals.
   struct General: Node {
     typealias Request = Never
-    /// The position of a message in the exchange.
+
+    /// Identifies a message's position in the exchange.
     struct Errand: Equatable, Sendable, Readable {
-      /// Counted from 0; and which message of that night it is, the plan being 1.
+      /// The night on which it was sent, starting from 0.
       let night: Int
+      /// Its position in that night's exchange. The plan is 1.
       let number: Int
       var fields: [Field] { [Field(name: "step", value: .int(number))] }
     }
+
     enum Message: NamedKinds {
       /// The plan to attack at dawn.
       case plan(Errand)
-      /// The acknowledgement of the message before it.
+      /// The acknowledgment of the previous message.
       case ack(Errand)
+
       fileprivate var errand: Errand {
         switch self {
-        case .plan(let errand), .ack(let errand): errand
+        case .plan(let id), .ack(let id): id
         }
       }
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case dawn, dusk }
+
     struct Disk: Sendable, Readable {
-      /// Which night it is, counted from 0, and when it began, on this general's clock.
+      /// The current night, starting from 0.
       var night = 0
+      /// When the night began, by this general's clock.
       var dusk = Instant.zero
-      /// The last message of this night that was received, and the last received or sent; 0 is none.
+      /// The number of the last message received tonight, or 0 if there's none.
       var heard = 0
+      /// The number of the last message sent or received tonight, or 0 if there's none.
       var handled = 0
-      /// Whether the general attacks at this dawn; nil before it.
+      /// Whether the general attacks, or nil until dawn.
       var decision: Bool?
       var decisions = Decisions()
 
@@ -168,18 +190,23 @@ extension TwoGenerals {
     fileprivate(set) var war: TwoGenerals
     private(set) var disk: Disk
 
-    init(isFirst: Bool, other: NodeID?, war: TwoGenerals, disk: Disk) {
+    init(isFirst: Bool, other: NodeID?, war settings: TwoGenerals, disk: Disk) {
       self.isFirst = isFirst
       self.other = other
-      self.war = war
+      self.war = settings
       self.disk = disk
     }
-    /// The depth of knowledge. It begins at 1 for g1, because the plan is its own.
+
+    /// The depth of knowledge. g1 starts at 1, because it made the plan.
     var knows: Int { isFirst ? max(1, disk.heard) : disk.heard }
+
     private var ladder: String {
       if knows == 0 { return "I know nothing" }
-      return (1..<max(1, knows)).reduce("I know") { $0 + ($1 % 2 == 1 ? " that he knows" : " that I know") }
+      return (1..<max(1, knows)).reduce("I know") { text, level in
+        text + (level % 2 == 1 ? " that he knows" : " that I know")
+      }
     }
+
     static let fields: [NodeField<General>] = [
       NodeField("knows", .int, "its depth of knowledge: 1 is \"I know\", 2 is \"I know that he knows\"") {
         .int($0.knows)
@@ -189,6 +216,7 @@ extension TwoGenerals {
         node.disk.decision.map { .text($0 ? "attack" : "wait") } ?? .none
       },
     ]
+
     var badge: Badge {
       switch disk.decision {
       case true: Badge("GO", tone: .strong)
@@ -198,9 +226,13 @@ extension TwoGenerals {
     }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if disk.handled == 0, disk.decision == nil { return beginNight(&io) }
+      if disk.handled == 0, disk.decision == nil {
+        beginNight(&io)
+        return
+      }
       awaitSun(&io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .dawn: if disk.decision == nil { decide(&io) }
@@ -214,27 +246,33 @@ extension TwoGenerals {
         beginNight(&io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      let errand = message.errand
-      guard errand.night == disk.night, errand.number > disk.heard else { return }
-      guard disk.decision == nil else { return io.note("receives message \(errand.number) too late") }
-      disk.heard = errand.number
-      disk.handled = errand.number
-      io.note("receives message \(errand.number): \(ladder)")
-      if errand.number <= war.k { send(errand.number + 1, &io) }
+      let id = message.errand
+      guard id.night == disk.night, id.number > disk.heard else { return }
+      guard disk.decision == nil else {
+        io.note("receives message \(id.number) too late")
+        return
+      }
+      disk.heard = id.number
+      disk.handled = id.number
+      io.note("receives message \(id.number): \(ladder)")
+      if id.number <= war.k { send(id.number + 1, &io) }
     }
 
     private mutating func beginNight(_ io: inout Effects<Self>) {
       if isFirst { send(1, &io) }
       awaitSun(&io)
     }
+
     private mutating func send(_ number: Int, _ io: inout Effects<Self>) {
       guard let other else { return }
       disk.handled = number
-      let errand = Errand(night: disk.night, number: number)
-      for _ in 0..<war.copies { io.send(number == 1 ? .plan(errand) : .ack(errand), to: other) }
+      let id = Errand(night: disk.night, number: number)
+      for _ in 0..<war.copies { io.send(number == 1 ? .plan(id) : .ack(id), to: other) }
     }
-    /// Sets the timer for dawn or, after dawn, for the next dusk.
+
+    /// Sets the timer for dawn or, once the general has decided, for the next dusk.
     private func awaitSun(_ io: inout Effects<Self>) {
       let dawn = disk.dusk + war.dawn
       if disk.decision == nil {
@@ -243,14 +281,15 @@ extension TwoGenerals {
         io.setTimer(.dusk, after: max(.zero, dawn + TwoGenerals.day - io.clock))
       }
     }
+
     private mutating func decide(_ io: inout Effects<Self>) {
       let rule = isFirst ? war.g1Rule : war.g2Rule
       if let message = rule.message(of: war.k) {
-        let isHandled = disk.handled >= message
+        let attacks = disk.handled >= message
         let isSender = isFirst == (message % 2 == 1)
-        let act = isSender ? "sent" : "received"
-        io.note("\(isHandled ? "attacks: it has" : "waits: it has not") \(act) message \(message)")
-        disk.decision = isHandled
+        let verb = isSender ? "sent" : "received"
+        io.note("\(attacks ? "attacks: it has" : "waits: it has not") \(verb) message \(message)")
+        disk.decision = attacks
       } else {
         io.note("waits: there is no \(rule.rawValue) message to wait for")
         disk.decision = false
@@ -259,5 +298,6 @@ extension TwoGenerals {
       awaitSun(&io)
     }
   }
+
   private static let day = Duration.seconds(1)
 }

@@ -1,18 +1,20 @@
 import Engine
 
-/// A client that sets its clock by a server's, with an error of at most half of the round-trip delay.
+/// A client that synchronizes its clock with a server's, to within half the round-trip delay.
 ///
-/// An exchange has four timestamps. The client asks at t1, the server receives this at t2 and answers at t3,
-/// and the client receives the answer at t4. t1 and t4 are times of the client's clock. If both directions
-/// take equally long, the server's clock is ahead by ((t2 - t1) + (t3 - t4)) / 2. The error is half of the
-/// difference between the two directions, so it is at most half of the delay (t4 - t1) - (t3 - t2). Of the
-/// last eight answers, the quickest is used, and only once. An offset above `step_above` is corrected in one
-/// step, and a smaller one by slewing the clock. A lease ends by the wall clock (`lease_by wall`, the classic
-/// bug), or by the monotonic clock.
+/// Each exchange yields four timestamps. The client sends a request at t1, the server receives it at t2 and
+/// responds at t3, and the client receives the response at t4. t1 and t4 come from the client's clock. If the
+/// delays are symmetric, the server's clock is ahead by ((t2 - t1) + (t3 - t4)) / 2. The error is half the
+/// difference between the one-way delays, so it's at most half the round-trip delay, (t4 - t1) - (t3 - t2).
+///
+/// Of the last eight samples, the client uses the one with the lowest delay, and never uses a sample twice.
+/// It steps its clock for offsets above `step_above`, and slews it for smaller ones. Leases are timed by the
+/// monotonic clock, or by the wall clock with `lease_by wall` (the classic bug).
 ///
 /// The timestamps and the 128 ms threshold follow RFC 5905 (see §8 and §10).
 struct CristianNTP: System {
   enum Measure: String, CaseIterable, Sendable { case wall, monotonic }
+
   var poll = Duration.seconds(16)
   var samples = 8
   var stepAbove = Duration.milliseconds(128)
@@ -21,6 +23,7 @@ struct CristianNTP: System {
   var leaseBy = Measure.monotonic
 
   init() {}
+
   static let description = SystemDescription(
     name: "cristian-ntp", version: 3, title: "Clock synchronization",
     summary: "A website asks a time server for the time every 16 s and corrects its own clock.",
@@ -30,7 +33,9 @@ struct CristianNTP: System {
     ],
     leftOut: "strata, server selection, and correcting the clock's frequency",
     shape: .row, nodes: ["server", "site"], examples: ["lease 500ms"])
+
   static let latency = Duration.milliseconds(50)
+
   static let parameters: [Parameter<CristianNTP>] = [
     .time("poll", \.poll, .seconds(1)...(.seconds(131_072)), "the polling interval"),
     .count(
@@ -43,69 +48,88 @@ struct CristianNTP: System {
     .time("turnaround", \.turnaround, .zero...(.seconds(10)), "how long the server takes to respond"),
     .choice("lease_by", \.leaseBy, "which clock times a lease: the wall clock or the monotonic clock"),
   ]
+
   static let invariants = [
     Invariant("no lease expires early", monitor: LeaseMonitor())
   ]
+
   static let eventualInvariants = [
     Invariant<Peer>("every client gets the time from the server") { peers in
-      // The last question may still be in flight.
+      // The latest request may still be in flight.
       peers.allSatisfy { $0.isServer || ($0.missed <= 1 && $0.latest != nil) }
     }
   ]
+
   static let settling = Duration.seconds(35)
+
   var recovery: Duration {
-    let twoQuestions: Duration = poll * 2 + turnaround
-    return max(Self.settling, twoQuestions + .seconds(3))
+    let twoPolls: Duration = poll * 2 + turnaround
+    return max(Self.settling, twoPolls + .seconds(3))
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
     Peer(server: id == nodes.first ? nil : nodes.first, settings: self)
   }
+
   func adjust(_ node: inout Peer) { node.settings = self }
 
-  /// One exchange with its four timestamps.
+  /// The four timestamps of one exchange with the server.
   struct Sample: Equatable, Sendable {
     let t1: Instant
     let t2: Instant
     let t3: Instant
     let t4: Instant
+
     init(_ t1: Instant, _ t2: Instant, _ t3: Instant, _ t4: Instant) {
       self.t1 = t1
       self.t2 = t2
       self.t3 = t3
       self.t4 = t4
     }
-    /// How far the server's clock is ahead of the client's, if both directions took equally long.
+
+    /// How far the server's clock is ahead of the client's, assuming symmetric delays.
     var offset: Duration { ((t2 - t1) + (t3 - t4)) / 2 }  // RFC 5905, section 8: theta
     var delay: Duration { (t4 - t1) - (t3 - t2) }  // RFC 5905, section 8: delta
   }
 
+  /// Either the time server or one of its clients.
   struct Peer: Node {
     enum Message: NamedKinds {
       case request(t1: Instant)
       case response(t1: Instant, t2: Instant, t3: Instant)
     }
+
     enum Timer: Hashable, NamedKinds {
       case poll
-      /// The server sends its answer to the client's question.
+      /// Fires when the server is ready to respond to a client.
       case respond(NodeID, t1: Instant, t2: Instant)
       case lease
     }
-    /// A lease that ends when the chosen clock shows `end`.
-    private struct Lease: Sendable { let call: CallID, length: Duration, end: Instant }
 
-    /// The server that this node asks; nil for the server itself.
+    /// A lease that expires when the clock selected by `lease_by` reaches `end`.
+    private struct Lease: Sendable {
+      let call: CallID
+      let length: Duration
+      let end: Instant
+    }
+
+    /// A sample in the clock filter.
+    private struct Received: Sendable {
+      let sample: Sample
+      /// How far the wall clock was ahead of the monotonic clock when the sample arrived.
+      let lead: Duration
+    }
+
+    /// The server to poll, or nil on the server itself.
     let server: NodeID?
     fileprivate(set) var settings: CristianNTP
-    /// The time of the question that is not answered yet; nil if there is none.
+    /// When the outstanding request was sent, or nil if there isn't one.
     private var asked: Instant?
-    /// An answer, and how far the clock was ahead of the monotonic one when it came.
-    private struct Received: Sendable { let sample: Sample, lead: Duration }
-    /// The last answers, oldest first.
+    /// The clock filter: the most recent samples, oldest first.
     private var received: [Received] = []
-    /// The last answer that was used.
+    /// The sample that was used most recently.
     fileprivate private(set) var latest: Sample?
-    /// How far that answer said that the server was ahead, when it was used.
+    /// The server's estimated offset at the time that sample was used.
     private var offset = Duration.zero
     fileprivate private(set) var missed = 0
     private var leases: [Lease] = []
@@ -114,6 +138,7 @@ struct CristianNTP: System {
       self.server = server
       self.settings = settings
     }
+
     fileprivate var isServer: Bool { server == nil }
 
     static let fields: [NodeField<Peer>] = [
@@ -138,11 +163,15 @@ struct CristianNTP: System {
       },
       NodeField("leases", .int, "how many leases it holds") { .int($0.leases.count) },
     ]
+
     var badge: Badge { Badge(isServer ? "SERV" : "") }
+
     private static func time(_ instant: Instant?) -> Value { instant.map { .time($0 - .zero) } ?? .none }
+
     mutating func start(_ io: inout Effects<Self>) {
       if !isServer { io.setTimer(.poll, after: min(settings.poll, .seconds(1))) }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .poll: ask(&io)
@@ -151,6 +180,7 @@ struct CristianNTP: System {
       case .lease: endLeases(&io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .request(let t1):
@@ -160,7 +190,7 @@ struct CristianNTP: System {
           io.send(.response(t1: t1, t2: io.clock, t3: io.clock), to: sender)
         }
       case .response(let t1, let t2, let t3):
-        // RFC 5905, section 8: an answer that does not match the last question is bogus.
+        // RFC 5905, section 8: a response that doesn't match the latest request is bogus.
         guard asked == t1 else { return }
         asked = nil
         missed = 0
@@ -177,35 +207,48 @@ struct CristianNTP: System {
       io.send(.request(t1: io.clock), to: server)
       io.setTimer(.poll, after: settings.poll)
     }
+
     private mutating func take(_ sample: Sample, _ io: inout Effects<Self>) {
-      // A negative delay means that somebody has set a clock during the exchange.
-      guard sample.delay >= .zero else { return io.note("discards a sample with a negative delay") }
-      let lead = io.clock - io.monotonic
-      received = received.suffix(settings.samples - 1) + [Received(sample: sample, lead: lead)]
-      // RFC 5905, section 10: the answer with the least delay counts, whenever it came, but only once. An
-      // answer that becomes the quickest is newer than the one that was used last, because it stays longer.
-      guard let quickest = received.reversed().min(by: { $0.sample.delay < $1.sample.delay }),
-        quickest.sample != latest
-      else { return io.note("skips this sample: one of the last \(received.count) had a lower delay") }
-      latest = quickest.sample
-      // The clock may have been slewed since that answer came.
-      offset = quickest.sample.offset - (lead - quickest.lead)
+      // A negative delay means that a clock was stepped during the exchange.
+      guard sample.delay >= .zero else {
+        io.note("discards a sample with a negative delay")
+        return
+      }
+      let wallClockLead = io.clock - io.monotonic
+      received = received.suffix(settings.samples - 1) + [Received(sample: sample, lead: wallClockLead)]
+      // RFC 5905, section 10: use the sample with the lowest delay, however old it is, but only once. The
+      // filter drops its oldest samples first, so a new best sample is always newer than the last one used.
+      guard let best = received.reversed().min(by: { $0.sample.delay < $1.sample.delay }),
+        best.sample != latest
+      else {
+        io.note("skips this sample: one of the last \(received.count) had a lower delay")
+        return
+      }
+      latest = best.sample
+      // Allow for any slewing since that sample arrived.
+      offset = best.sample.offset - (wallClockLead - best.lead)
       if abs(offset.inMicroseconds) > settings.stepAbove.inMicroseconds {
-        // RFC 5905: a step clears the filter, because its offsets were those of the old clock.
+        // RFC 5905: a step clears the filter, because its offsets were measured against the old clock.
         received = []
         io.adjustClock(by: offset)
         io.note("steps its clock \(Self.direction(offset)) by \(Self.milliseconds(offset))")
       } else {
         io.slewClock(by: offset, ppm: settings.slew)
-        if offset == .zero { return io.note("measures an offset of zero") }
+        if offset == .zero {
+          io.note("measures an offset of zero")
+          return
+        }
         io.note("slews its clock \(Self.direction(offset)) by \(Self.milliseconds(offset))")
       }
     }
+
     private static func direction(_ offset: Duration) -> String { offset < .zero ? "back" : "forward" }
+
     private static func milliseconds(_ offset: Duration) -> String {
-      let micro = abs(offset.inMicroseconds)
-      let rest = String(micro % 1_000 + 1_000).dropFirst()
-      return micro % 1_000 == 0 ? "\(micro / 1_000) ms" : "\(micro / 1_000).\(rest) ms"
+      let microseconds = abs(offset.inMicroseconds)
+      let fraction = String(microseconds % 1_000 + 1_000).dropFirst()
+      let whole = microseconds / 1_000
+      return microseconds % 1_000 == 0 ? "\(whole) ms" : "\(whole).\(fraction) ms"
     }
 
     // MARK: Leases
@@ -213,7 +256,8 @@ struct CristianNTP: System {
     private func reading(_ io: Effects<Self>) -> Instant {
       settings.leaseBy == .wall ? io.clock : io.monotonic
     }
-    /// The longest time between two checks whether a lease is over.
+
+    /// The maximum time between checks for expired leases.
     private static var leaseCheckInterval: Duration { .milliseconds(500) }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
@@ -222,6 +266,7 @@ struct CristianNTP: System {
       leases.append(Lease(call: call, length: length, end: now + length))
       lookAgain(&io)
     }
+
     private mutating func endLeases(_ io: inout Effects<Self>) {
       let now = reading(io)
       for lease in leases where now >= lease.end {
@@ -230,37 +275,41 @@ struct CristianNTP: System {
       leases.removeAll { now >= $0.end }
       lookAgain(&io)
     }
+
     private func lookAgain(_ io: inout Effects<Self>) {
       guard let end = leases.map(\.end).min() else { return }
-      // The timer takes at least 1 ms, because the remaining time may be too short for whole microseconds.
+      // Wait at least 1 ms, because a very short remaining time could round down to zero.
       io.setTimer(.lease, after: max(.milliseconds(1), min(end - reading(io), Self.leaseCheckInterval)))
     }
   }
 }
 
 extension CristianNTP.Peer {
-  /// A request for a lease. It is answered when the lease ends.
+  /// A request for a lease. The response is sent when the lease expires.
   struct Request: ClientRequest {
     let length: Duration
     static var usages: [Usage] { [Usage("lease", ["TIME"], "takes a lease and returns when it expires")] }
+
     init?(words: [Word]) {
       guard words.count == 2, words[0].text == "lease", let end = try? Position(parsing: words[1].text),
         end.events == nil
       else { return nil }
       length = end.instant - .zero
     }
+
     var effect: Operation.Effect { .none }
     var key: String? { nil }
     var input: Value? { nil }
   }
 }
 
-/// Rejects a lease that ends early by the monotonic clock of the node that holds it.
+/// Checks that no lease expires early, according to its holder's monotonic clock.
 private struct LeaseMonitor: Monitor {
   private struct Lease: Hashable {
     let node: NodeID
     let call: CallID
   }
+
   private var earliestEnds: [Lease: Instant] = [:]
 
   mutating func accepts(_ step: Step<CristianNTP.Peer>) -> Bool {
@@ -268,11 +317,12 @@ private struct LeaseMonitor: Monitor {
       // A slewed wall clock runs slightly fast, which isn't an error.
       let end = step.monotonic + (request.length - request.length / 1_000)
       let lease = Lease(node: step.node, call: call)
-      // The network can duplicate a request. The first copy is the one that gets answered first.
-      earliestEnds[lease] = earliestEnds[lease] ?? end
+      // If the network duplicated the request, the first copy is the first to get a response.
+      if earliestEnds[lease] == nil { earliestEnds[lease] = end }
     }
     return step.answered.allSatisfy { call in
-      earliestEnds.removeValue(forKey: Lease(node: step.node, call: call)) ?? .zero <= step.monotonic
+      let earliestEnd = earliestEnds.removeValue(forKey: Lease(node: step.node, call: call)) ?? .zero
+      return earliestEnd <= step.monotonic
     }
   }
 }

@@ -1,22 +1,25 @@
 import Engine
 
-/// Replicas that all take writes and end with equal values, because the write with the larger stamp wins.
+/// Last-write-wins registers: every replica accepts writes, and they converge because the higher timestamp
+/// wins.
 ///
-/// Each replica takes writes on its own, and copies them to the others later. With `stamp clock`, the stamp
-/// is the time of the replica's own clock, so a clock that is ahead wins over later writes (the classic bug).
-/// With `stamp version`, it is one more than the version that the replica holds, so a write wins over all
-/// that its replica already had. With `stamp hybrid`, it is the time of the clock, or the largest stamp that
-/// the replica has seen and one microsecond if that is later. Of two concurrent writes, one is still lost.
+/// A replica accepts a write locally and replicates it afterward. With `stamp clock`, the timestamp comes
+/// from the replica's own clock, so a write stamped by a fast clock can beat later ones (the classic bug).
+/// With `stamp version`, it's one more than the version the replica holds, so a write beats everything its
+/// replica has seen. With `stamp hybrid`, it's the later of the clock and one microsecond past the highest
+/// timestamp seen. Even then, one of two concurrent writes is lost.
 ///
 /// Clock timestamps follow RFC 677, where the site's name breaks ties, and versions follow Lamport's rule
 /// IR2. Hybrid timestamps follow Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, with both parts
 /// packed into one number.
 struct LWWRegister: System {
   enum Stamping: String, CaseIterable, Sendable { case clock, version, hybrid }
+
   var stamp = Stamping.clock
   var retry = Duration.milliseconds(500)
 
   init() {}
+
   static let description = SystemDescription(
     name: "lww-register", version: 4, title: "Last write wins",
     summary: "A and B both accept writes. When two writes conflict, the higher timestamp wins.",
@@ -28,48 +31,59 @@ struct LWWRegister: System {
     shape: .row, nodes: ["A", "B"],
     clients: [Client(name: "ann", near: "A"), Client(name: "ben", near: "B")],
     examples: ["write title draft", "write title final", "read title"])
+
   static let latency = Duration.milliseconds(75)
+
   static let parameters: [Parameter<LWWRegister>] = [
     .choice("stamp", \.stamp, "how writes are ordered: by clock, version number, or both"),
     .time(
       "retry", \.retry, .milliseconds(10)...(.seconds(10)), "how long a replica waits before resending"
     ),
   ]
+
   static let invariants = [
     Invariant<Register>("no write loses to a value its replica already had") { registers in
       registers.allSatisfy { $0.overruled == 0 }
     }
   ]
+
   static let eventualInvariants = [
     Invariant<Register>("all replicas hold the same values") { registers in
       registers.allSatisfy { $0.disk.versions == registers.first?.disk.versions }
     }
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Disk>) -> Register {
     var disk = Disk()
-    if case .restart(let kept) = power { disk = kept }
+    if case .restart(let savedDisk) = power { disk = savedDisk }
     return Register(id: id, peers: nodes.filter { $0 != id }, settings: self, disk: disk)
   }
+
   func adjust(_ node: inout Register) { node.settings = self }
+
   func survivingWrites(in replicas: [Replica<Register>]) -> SurvivingWrites {
-    // Copies are sent until all replicas have them, so the largest stamp on any replica will win.
+    // Replication retries until it succeeds, so the highest timestamp on any replica eventually wins.
     var winners: [Version] = []
-    for replica in replicas { for version in replica.disk?.versions ?? [] { winners.merge(version) } }
+    for replica in replicas {
+      for version in replica.disk?.versions ?? [] { winners.merge(version) }
+    }
     return .numbers(winners.map(\.call))
   }
 
-  /// A value as a replica stores it, ordered by stamp and then by the replica that took the write.
+  /// A stored value. Versions are ordered by timestamp, then by the replica that accepted the write.
   struct Version: Hashable, Comparable, Sendable, Readable, CustomStringConvertible {
-    /// Microseconds of a clock, or how many writes came before it and one.
+    /// A clock reading in microseconds or, with `stamp version`, a version number starting from 1.
     var stamp: Int64
     var node: NodeID
     var key: String
     var value: String
-    /// The number of the operation that wrote it, which decides if stamp and replica are equal.
+    /// The number of the operation that wrote it, which is the final tiebreaker.
     var call: Int
+
     static func < (a: Version, b: Version) -> Bool {
       (a.stamp, a.node, a.call) < (b.stamp, b.node, b.call)
     }
+
     var description: String { "\(key)=\(value)" }
     var fields: [Field] { [Field(name: key, value: .text(value))] }
   }
@@ -77,26 +91,30 @@ struct LWWRegister: System {
   struct Disk: Sendable {
     /// One version for each key, ordered by key.
     fileprivate(set) var versions: [Version] = []
-    /// The numbers of the writes that were taken. One that arrives again would get a new stamp, and could win
-    /// over a later write.
+    /// The call numbers of accepted writes. Without them, a duplicate would get a fresh timestamp and could
+    /// overwrite a later write.
     fileprivate var taken: Set<Int> = []
   }
 
+  /// One replica, which holds a register for each key.
   struct Register: Node {
     typealias Request = KeyValueRequest
+
     enum Message: NamedKinds {
       case replicate(Version)
-      /// The sender holds this version of the key, or a larger one.
+      /// Confirms that the sender holds this version of the key, or a newer one.
       case ack(Version)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case retry }
 
     let id: NodeID
     let peers: [NodeID]
     fileprivate(set) var settings: LWWRegister
     private(set) var disk: Disk
-    /// The versions that each peer may not have yet.
+    /// For each peer, the versions it hasn't acknowledged yet.
     private var owed: [[Version]]
+    /// How many writes were accepted but immediately lost to a value this replica already had.
     fileprivate private(set) var overruled = 0
 
     init(id: NodeID, peers: [NodeID], settings: LWWRegister, disk: Disk) {
@@ -106,6 +124,7 @@ struct LWWRegister: System {
       self.disk = disk
       owed = peers.map { _ in disk.versions }
     }
+
     private func version(of key: String) -> Version? { disk.versions.first { $0.key == key } }
 
     static let fields: [NodeField<Register>] = [
@@ -122,12 +141,16 @@ struct LWWRegister: System {
         .int($0.overruled)
       },
     ]
+
     private var title: Version? { version(of: "title") }
+
     private func stampValue(_ version: Version) -> Value {
       .list([.text(settings.text(version.stamp)), .node(version.node)])
     }
+
     mutating func start(_ io: inout Effects<Self>) { copyAgain(&io) }
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .read(let key): io.reply(version(of: key).map { .text($0.value) } ?? .none, to: call)
@@ -139,6 +162,7 @@ struct LWWRegister: System {
         io.reply(.none, to: call)
       }
     }
+
     private func stamp(for key: String, at clock: Instant) -> Int64 {
       switch settings.stamp {
       case .clock: clock.microseconds
@@ -146,6 +170,7 @@ struct LWWRegister: System {
       case .hybrid: max(clock.microseconds, (disk.versions.map(\.stamp).max() ?? 0) + 1)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .replicate(let version):
@@ -161,11 +186,12 @@ struct LWWRegister: System {
     }
 
     private mutating func write(_ version: Version, _ io: inout Effects<Self>) {
-      let before = self.version(of: version.key)
-      guard before == version || disk.versions.merge(version) else {
+      let current = self.version(of: version.key)
+      guard current == version || disk.versions.merge(version) else {
         overruled += 1
-        let times = before.map { "\(settings.text($0.stamp)) > \(settings.text(version.stamp))" } ?? ""
-        return io.note("acks the write but keeps \(before?.description ?? "its old value"): \(times)")
+        let comparison = current.map { "\(settings.text($0.stamp)) > \(settings.text(version.stamp))" } ?? ""
+        io.note("acks the write but keeps \(current?.description ?? "its old value"): \(comparison)")
+        return
       }
       for peer in peers.indices {
         owed[peer].merge(version)
@@ -173,7 +199,8 @@ struct LWWRegister: System {
       }
       io.setTimer(.retry, after: settings.retry)
     }
-    /// Sends copies again, because the network may have lost a copy or its answer.
+
+    /// Resends unacknowledged versions, in case a message or its ack was lost.
     private func copyAgain(_ io: inout Effects<Self>) {
       for (peer, versions) in zip(peers, owed) {
         for version in versions { io.send(.replicate(version), to: peer) }
@@ -181,7 +208,8 @@ struct LWWRegister: System {
       if owed.contains(where: { !$0.isEmpty }) { io.setTimer(.retry, after: settings.retry) }
     }
   }
-  /// Returns a stamp as text, such as `2.201s` or `v2`.
+
+  /// Formats a timestamp, such as `2.201s` or `v2`.
   fileprivate func text(_ stamp: Int64) -> String {
     if self.stamp == .version { return "v\(stamp)" }
     let thousandths = String(abs(stamp) / 1_000 % 1_000 + 1_000).dropFirst()
@@ -190,22 +218,24 @@ struct LWWRegister: System {
 }
 
 extension [LWWRegister.Version] {
-  /// Adds a version or replaces a smaller one of its key. Returns false if the present one is not smaller.
+  /// Inserts a version, replacing any older one for the same key. Returns false if the stored one is at least
+  /// as new.
   @discardableResult
+
   fileprivate mutating func merge(_ version: LWWRegister.Version) -> Bool {
-    let place = firstIndex { $0.key >= version.key } ?? count
-    guard place < count, self[place].key == version.key else {
-      insert(version, at: place)
+    let index = firstIndex { $0.key >= version.key } ?? count
+    guard index < count, self[index].key == version.key else {
+      insert(version, at: index)
       return true
     }
-    guard self[place] < version else { return false }  // last writer wins
-    self[place] = version
+    guard self[index] < version else { return false }  // last writer wins
+    self[index] = version
     return true
   }
 }
 
 extension LWWRegister.Disk: Readable {
-  /// For each key its value and who took that.
+  /// Each key's value and the replica that accepted it.
   var fields: [Field] {
     versions.map { Field(name: $0.key, value: .list([.text($0.value), .text("by"), .node($0.node)])) }
   }

@@ -6,113 +6,119 @@ import Wording
 
 @testable import Systems
 
-/// The rules of `CristianNTP`'s header, and what RFC 5905 and Cristian's bound say in numbers.
+/// Checks the behavior described in `CristianNTP`'s documentation, including RFC 5905's formulas and
+/// Cristian's error bound.
 @Suite struct CristianNTPTests {
   private func world(_ script: String, until end: String, seed: UInt64 = 9) throws -> any World {
     try play("cristian-ntp", seed: seed, script, until: end)
   }
+
   private func error(_ world: any World) -> Duration { world.node("site")?.clockError ?? .zero }
+
   private func time(_ world: any World, _ field: String) -> Duration? {
     guard case .time(let time)? = world.field("site", field) else { return nil }
     return time
   }
+
   private func seconds(_ text: String) throws -> Instant { try Position(parsing: text).instant }
 
-  @Test func theFourStampsGiveOffsetAndDelayAsInTheRFC() throws {
+  @Test func `four timestamps give the offset and delay defined in RFC 5905`() throws {
     let stamps = try ["100s", "105050ms", "105060ms", "100150ms"].map(seconds)
     let sample = CristianNTP.Sample(stamps[0], stamps[1], stamps[2], stamps[3])
     #expect(sample.offset == .milliseconds(4_980) && sample.delay == .milliseconds(140))
   }
 
-  @Test func anExchangeTakesTheseStampsOfBothClocks() throws {
-    // The site asks at 100 s of its own clock, the server is 4.98 s ahead, and each way takes 70 ms.
+  @Test func `an exchange records timestamps from both clocks`() throws {
+    // The site sends at 100 s by its own clock, the server is 4.98 s ahead, and each direction takes 70 ms.
     let script = "clock site +99s\nclock server +103980ms\nlink all 70ms\nset turnaround 10ms"
     let world = try world(script, until: "1150ms")
     let stamps = ["t1", "t2", "t3", "t4"].map { world.field("site", $0) }
     #expect(stamps == [100_000, 105_050, 105_060, 100_150].map { .time(.milliseconds($0)) })
     #expect(time(world, "offset") == .milliseconds(4_980))
     #expect(time(world, "delay") == .milliseconds(140) && time(world, "bound") == .milliseconds(70))
-    #expect(error(world) == .milliseconds(103_980), "the site shows the server's time now")
+    #expect(error(world) == .milliseconds(103_980), "the site now matches the server")
   }
 
   @Test(arguments: [(80, 20, 30), (20, 80, -30), (90, 10, 40), (50, 50, 0), (100, 0, 50), (0, 100, -50)])
-  func anErrorOfHalfTheDifferenceOfTheWaysStaysUnseen(up: Int, down: Int, off: Int) throws {
+  func `asymmetric delays cause an undetectable error of half their difference`(
+    up: Int, down: Int, expectedError: Int
+  ) throws {
     let script = "clock site +400ms\nlink site>server \(up)ms\nlink server>site \(down)ms"
     let world = try world(script, until: "20s")
-    #expect(time(world, "offset") == .zero, "the site takes its clock to be right")
-    // With all of the delay on one way it is the bound itself.
-    #expect(error(world) == .milliseconds(off) && time(world, "bound") == .milliseconds(50))
+    #expect(time(world, "offset") == .zero, "the site believes its clock is correct")
+    // When all the delay is in one direction, the error reaches the bound.
+    #expect(error(world) == .milliseconds(expectedError) && time(world, "bound") == .milliseconds(50))
   }
 
-  @Test(.long) func theErrorIsAtMostHalfTheDelayWhateverTheDelaysAre() throws {
-    var largest = 0.0
+  @Test(.long) func `the error never exceeds half the round-trip delay`() throws {
+    var maxRatio = 0.0
     for seed in UInt64(0)..<40 {
       let link = ["uniform 0ms 300ms", "exponential 40ms", "lognormal 30ms sigma 1"][Int(seed % 3)]
       let drift = Int(seed % 5) * 25 - 50
       let script = "clock site \(seed % 2 == 0 ? "+" : "-")\(seed * 90)ms drift \(drift)ppm\nset poll 1s\n"
       var world = try world(script + "link all \(link) loss 10%", until: "0s", seed: seed)
-      var known: Value?
+      var previousStamp: Value?
       while let next = world.nextEventTime, next < Instant.zero + .seconds(90) {
         _ = world.step()
-        guard let stamp = world.field("site", "t4"), stamp != known, let bound = time(world, "bound"),
+        guard let stamp = world.field("site", "t4"), stamp != previousStamp, let bound = time(world, "bound"),
           let offset = time(world, "offset")
         else { continue }
-        known = stamp
-        // What the offset leaves of the error: a step has taken it off already. The answer may be eight polls
-        // old, and 50 ppm are 0.5 ms in ten seconds.
+        previousStamp = stamp
+        // Measure the error left after applying the offset, which a step has already done. Allow for drift:
+        // the sample may be eight polls old, and 50 ppm is 0.5 ms in ten seconds.
         let isStepped = abs(offset.inMicroseconds) > 128_000
-        let left = abs((isStepped ? error(world) : error(world) + offset).inMicroseconds)
-        #expect(left <= bound.inMicroseconds + 500, "seed \(seed) at \(world.now)")
-        largest = max(largest, Double(left) / Double(max(1, bound.inMicroseconds)))
+        let residual = abs((isStepped ? error(world) : error(world) + offset).inMicroseconds)
+        #expect(residual <= bound.inMicroseconds + 500, "seed \(seed) at \(world.now)")
+        maxRatio = max(maxRatio, Double(residual) / Double(max(1, bound.inMicroseconds)))
       }
     }
-    #expect(largest > 0.9, "the bound is nearly reached: \(largest)")
+    #expect(maxRatio > 0.9, "the bound should be nearly tight: \(maxRatio)")
   }
 
-  @Test func offsetsBeyond128msAreSteppedAndSmallerOnesSlewed() throws {
+  @Test func `offsets above 128 ms are stepped, and smaller ones are slewed`() throws {
     #expect(error(try world("clock site +129ms", until: "1100ms")) == .zero)
     let slewed = try world("clock site +128ms", until: "1100ms")
     #expect(error(slewed) == .milliseconds(128))
-    // 500 ppm: half a millisecond a second.
+    // 500 ppm is half a millisecond per second.
     #expect(error(try world("clock site +128ms", until: "11100ms")) == .milliseconds(123))
-    // While it is slewed an exchange sees it change: by 0.05 ms in 100 ms.
+    // Slewing moves the clock by 0.05 ms during a 100 ms exchange.
     #expect(abs(error(try world("clock site +128ms", until: "300s")).inMicroseconds) <= 50)
     #expect(error(try world("clock site -100ms", until: "11100ms")) == .milliseconds(-95))
   }
 
-  @Test func slewing400msTakes800Seconds() throws {
+  @Test func `slewing 400 ms takes 800 seconds`() throws {
     let script = "set step_above 1h\nclock site +400ms"
     #expect(error(try world(script, until: "790s")) > .milliseconds(5))
     #expect(abs(error(try world(script, until: "801100ms")).inMicroseconds) <= 50)
   }
 
-  @Test func ofTheLastEightAnswersTheQuickestCounts() throws {
-    // One quick answer, then the question takes 60 ms longer: eight polls long that is left out.
+  @Test func `the sample with the lowest delay among the last eight is used`() throws {
+    // After one fast exchange, requests take 60 ms longer. The fast sample wins until it leaves the filter.
     let script = "2s link site>server 110ms"
     let eighth = try world(script, until: "114s")
     #expect(time(eighth, "delay") == .milliseconds(100) && error(eighth) == .zero)
     let ninth = try world(script, until: "130s")
     #expect(time(ninth, "delay") == .milliseconds(160))
     #expect(time(ninth, "offset") == .milliseconds(30))
-    let one = try world("set samples 1\n" + script, until: "18s")
-    #expect(time(one, "delay") == .milliseconds(160))
+    let unfiltered = try world("set samples 1\n" + script, until: "18s")
+    #expect(time(unfiltered, "delay") == .milliseconds(160))
   }
 
-  @Test func onlyTheAnswerToTheLastQuestionIsTaken() throws {
+  @Test func `only a response to the latest request is accepted`() throws {
     let world = try world("clock site +400ms\n500ms link server>site 20s", until: "37s")
-    #expect(time(world, "t1") == nil, "each comes after the next question: \(world.story)")
+    #expect(time(world, "t1") == nil, "every response arrives after the next request: \(world.story)")
   }
 
-  @Test func withoutAnswersACrystalDriftsBySecondsADay() throws {
+  @Test func `an unsynchronized clock drifts by seconds per day`() throws {
     let world = try world("clock site drift 50ppm\n18s cut site-server\nset poll 1000s", until: "24h")
     let milliseconds = error(world).inMicroseconds / 1_000
-    #expect((4_318...4_321).contains(milliseconds), "50 ppm of 86,400 s are 4.32 s")
-    let minutes = try self.world("18s clock site drift 50ppm\n20s cut site-server", until: "620s")
-    #expect((30_000...30_100).contains(error(minutes).inMicroseconds))
+    #expect((4_318...4_321).contains(milliseconds), "50 ppm of 86,400 s is 4.32 s")
+    let tenMinutes = try self.world("18s clock site drift 50ppm\n20s cut site-server", until: "620s")
+    #expect((30_000...30_100).contains(error(tenMinutes).inMicroseconds))
   }
 
-  @Test func aLeaseByTheWallClockEndsEarlyWhenTheClockIsSetForward() throws {
-    // The site is 3 s behind; the first answer sets it forward while the lease runs.
+  @Test func `a wall-clock lease expires early when the clock steps forward`() throws {
+    // The site is 3 s behind, so the first response steps its clock forward during the lease.
     let script = "clock site -3s\n500ms op site lease 10s"
     let wall = try world("set lease_by wall\n" + script, until: "20s")
     #expect(wall.history[0].returned.map { $0 - wall.history[0].invoked } == .seconds(7))
@@ -135,13 +141,14 @@ import Wording
     }
   }
 
-  @Test(.long) func throughEveryFaultCGetsTheTimeAgainAndNoLeaseEndsEarly() throws {
-    let found = try violations(0..<40, [("poll", .time(.seconds(2)))])
-    #expect(found.isEmpty, "\(found): netsplit chaos cristian-ntp --set poll=2s --seeds 0...39 --until 80s")
+  @Test(.long) func `after random faults, the client resynchronizes and no lease has expired early`() throws {
+    let failures = try violations(0..<40, [("poll", .time(.seconds(2)))])
+    #expect(
+      failures.isEmpty, "\(failures): netsplit chaos cristian-ntp --set poll=2s --seeds 0...39 --until 80s")
   }
 
-  @Test(.long) func leasesByTheWallClockAreFoundWithinAFewSeeds() throws {
-    let found = try violations(0..<40, [("poll", .time(.seconds(2))), ("lease_by", .text("wall"))])
-    #expect(Set(found.map(\.1.promise)) == ["no lease expires early"])
+  @Test(.long) func `chaos testing finds the wall-clock lease bug`() throws {
+    let failures = try violations(0..<40, [("poll", .time(.seconds(2))), ("lease_by", .text("wall"))])
+    #expect(Set(failures.map(\.1.promise)) == ["no lease expires early"])
   }
 }

@@ -7,7 +7,7 @@ import Wording
 @testable import Systems
 
 @Suite struct VectorKVTests {
-  /// Both sides of a cut write to the same key; then the network is whole again.
+  /// Both sides of a partition write to the same key, and then the network heals.
   private let cut = """
     2s partition A ann | B C ben
     3s op ann write plan tea
@@ -15,76 +15,80 @@ import Wording
     6s heal
 
     """
+
   private let nodes = ["A", "B", "C"]
+
   private static func chaos(_ rule: VectorKV.Rule = .vectors, until seconds: Int64 = 60) throws -> Chaos {
     let entry = try Catalog.netsplit.entry(named: "vector-kv")
     return Chaos(
       entry, until: Instant(microseconds: seconds * 1_000_000),
       settings: [.set(parameter: "rule", to: .text(rule.rawValue))])
   }
+
   private static func reproduce(_ seed: UInt64, _ rule: VectorKV.Rule = .vectors) -> Comment {
-    let set = "--set rule=\(rule.rawValue)"
-    return "reproduce: netsplit run vector-kv --seed \(seed) --faults \(seed) --until 60s \(set)"
+    let option = "--set rule=\(rule.rawValue)"
+    return "reproduce: netsplit run vector-kv --seed \(seed) --faults \(seed) --until 60s \(option)"
   }
 
-  // MARK: The scenes of the lesson
+  // MARK: The lesson's scenarios
 
-  @Test func bothValuesOfACutAreKeptSideBySide() throws {
-    let end = try play("vector-kv", cut, until: "8s")
+  @Test func `writes on both sides of a partition become siblings`() throws {
+    let world = try play("vector-kv", cut, until: "8s")
     for node in nodes {
-      #expect(end.field(node, "value") == .text("tea [1 0 0]"), "\(end.story)")
-      #expect(end.field(node, "sibling") == .text("cake [0 1 0]"), "\(end.story)")
+      #expect(world.field(node, "value") == .text("tea [1 0 0]"), "\(world.story)")
+      #expect(world.field(node, "sibling") == .text("cake [0 1 0]"), "\(world.story)")
     }
-    #expect(end.column("value", of: "siblings").count == 6 && end.rows(of: "lost_acked") == [])
+    #expect(world.column("value", of: "siblings").count == 6 && world.rows(of: "lost_acked") == [])
   }
 
-  @Test func aMergeReplacesAllThatItsReplicaHoldsEverywhere() throws {
-    let end = try play("vector-kv", cut + "8s op ann merge plan both", until: "10s")
+  @Test func `a merge replaces its replica's siblings everywhere`() throws {
+    let world = try play("vector-kv", cut + "8s op ann merge plan both", until: "10s")
     for node in nodes {
-      #expect(end.field(node, "value") == .text("both [2 1 0]"), "\(end.story)")
-      #expect(end.field(node, "sibling") == Value.none)
+      #expect(world.field(node, "value") == .text("both [2 1 0]"), "\(world.story)")
+      #expect(world.field(node, "sibling") == Value.none)
     }
-    #expect(end.rows(of: "siblings") == [] && end.rows(of: "lost_acked") == [])
-    #expect(end.column("merged", of: "writes") == [.bool(false), .bool(true), .bool(false)])
-    #expect(Set(end.column("vector", of: "replicas")) == [.clock([2, 1, 0])])
+    #expect(world.rows(of: "siblings") == [] && world.rows(of: "lost_acked") == [])
+    #expect(world.column("merged", of: "writes") == [.bool(false), .bool(true), .bool(false)])
+    #expect(Set(world.column("vector", of: "replicas")) == [.clock([2, 1, 0])])
   }
 
-  @Test func aWriteWithoutAReadLeavesWhatItsClientHasNotSeen() throws {
+  @Test func `a blind write keeps values its client has not seen`() throws {
     let blind = try play("vector-kv", cut + "8s op ann write plan mine", until: "10s")
     #expect(blind.field("B", "value") == .text("mine [2 0 0]"), "\(blind.story)")
     #expect(blind.field("B", "sibling") == .text("cake [0 1 0]"))
-    let read = try play("vector-kv", cut + "8s op ann read plan\n9s op ann write plan mine", until: "11s")
-    #expect(read.field("B", "value") == .text("mine [2 1 0]"), "\(read.story)")
-    #expect(read.operation(by: "ann")?.status == .ok && read.field("B", "sibling") == Value.none)
+    let informed = try play("vector-kv", cut + "8s op ann read plan\n9s op ann write plan mine", until: "11s")
+    #expect(informed.field("B", "value") == .text("mine [2 1 0]"), "\(informed.story)")
+    #expect(informed.operation(by: "ann")?.status == .ok && informed.field("B", "sibling") == Value.none)
   }
 
-  @Test func `a client takes what it knows along to another replica`() throws {
+  @Test func `a client carries its context to another replica`() throws {
     let script = """
       client ann near A tries 2
       1s op ann write plan tea
       2s cut ann>A
       2s op ann write plan coffee
       """
-    let end = try play("vector-kv", script, until: "6s")
-    #expect(end.field("C", "value") == .text("coffee [1 1 0]"), "\(end.story)")
-    #expect(end.rows(of: "siblings") == [])
+    let world = try play("vector-kv", script, until: "6s")
+    #expect(world.field("C", "value") == .text("coffee [1 1 0]"), "\(world.story)")
+    #expect(world.rows(of: "siblings") == [])
   }
 
-  @Test func `a client that never heard ok for its first write makes a false sibling`() throws {
+  @Test func `a write whose acknowledgment was lost becomes a false sibling of the next`() throws {
     let script = """
       1s cut A>ann
       1s op ann write plan tea
       3s restore A>ann
       3s op ann write plan coffee
       """
-    let end = try play("vector-kv", script, until: "6s")
-    #expect(end.field("C", "value") == .text("tea [1 0 0]"), "\(end.story)")
-    #expect(end.field("C", "sibling") == .text("coffee [0+2 0 0]"))
-    #expect(Set(end.column("client", of: "siblings")) == [.text("ann")])
+    let world = try play("vector-kv", script, until: "6s")
+    #expect(world.field("C", "value") == .text("tea [1 0 0]"), "\(world.story)")
+    #expect(world.field("C", "sibling") == .text("coffee [0+2 0 0]"))
+    #expect(Set(world.column("client", of: "siblings")) == [.text("ann")])
   }
 
-  /// With a plain version vector, both writes would have [0 1 0] as their past and [0 2 0] as the newer one.
-  @Test func `two clients that have read the same keep both writes, also at one replica`() throws {
+  /// A plain version vector would number these writes [0 1 0] and [0 2 0], so the second would replace the
+  /// first.
+  @Test func `concurrent writes become siblings even when one replica accepts both`() throws {
     let script = """
       client ann near A tries 2
       client ben near B
@@ -92,74 +96,74 @@ import Wording
       2s op ben write plan cake
       3s op ann write plan tea
       """
-    let end = try play("vector-kv", script + "\n8s restart A", until: "12s")
-    #expect(end.operation(by: "ann")?.status == .ok, "\(end.story)")
+    let world = try play("vector-kv", script + "\n8s restart A", until: "12s")
+    #expect(world.operation(by: "ann")?.status == .ok, "\(world.story)")
     for node in nodes {
-      #expect(end.field(node, "value") == .text("cake [0 1 0]"), "\(end.story)")
-      #expect(end.field(node, "sibling") == .text("tea [0 0+2 0]"))
+      #expect(world.field(node, "value") == .text("cake [0 1 0]"), "\(world.story)")
+      #expect(world.field(node, "sibling") == .text("tea [0 0+2 0]"))
     }
-    #expect(end.rows(of: "lost_acked") == [])
+    #expect(world.rows(of: "lost_acked") == [])
   }
 
-  @Test func `a request that comes twice writes once`() throws {
-    let end = try play("vector-kv", "link ann>A dup 100%\n1s op ann write plan tea", until: "6s")
-    #expect(end.field("A", "value") == .text("tea [1 0 0]") && end.field("A", "sibling") == Value.none)
+  @Test func `a duplicated request writes once`() throws {
+    let world = try play("vector-kv", "link ann>A dup 100%\n1s op ann write plan tea", until: "6s")
+    #expect(world.field("A", "value") == .text("tea [1 0 0]") && world.field("A", "sibling") == Value.none)
   }
 
-  @Test func theLargerLamportStampStaysAloneAndTheOtherWriteIsLost() throws {
-    let end = try play("vector-kv", "set rule lamport\n" + cut, until: "8s")
-    for node in nodes { #expect(end.field(node, "value") == .text("cake L1"), "\(end.story)") }
-    #expect(end.column("value", of: "lost_acked") == [.text("tea")])
+  @Test func `with Lamport timestamps, the higher one wins and the other write is lost`() throws {
+    let world = try play("vector-kv", "set rule lamport\n" + cut, until: "8s")
+    for node in nodes { #expect(world.field(node, "value") == .text("cake L1"), "\(world.story)") }
+    #expect(world.column("value", of: "lost_acked") == [.text("tea")])
   }
 
   // MARK: Under random faults
 
-  @Test(.long) func underRandomFaultsVectorsSayExactlyWhatTheHistorySays() throws {
+  @Test(.long) func `under random faults, version vectors match the true causal history`() throws {
     let chaos = try Self.chaos()
     var writes = 0
     var siblings = 0
     for seed in UInt64(0)..<sweep(15, 300) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let run = try #require(world as? Simulation<VectorKV>)
-      var truth = CausalHistory(world)
-      truth.follow(world)
-      let written = run.replicas.map { $0.disk?.written ?? [] }
-      #expect(written.map(\.count) == truth.madeAt.map(\.count), Self.reproduce(seed))
-      let versions = truth.inOrder { node, place in written[node][place].version }
-      for a in truth.writes.indices {
-        for b in truth.writes.indices where a != b && truth.writes[a].key == truth.writes[b].key {
+      var history = CausalHistory(world)
+      history.follow(world)
+      let records = run.replicas.map { $0.disk?.written ?? [] }
+      #expect(records.map(\.count) == history.madeAt.map(\.count), Self.reproduce(seed))
+      let versions = history.inOrder { node, index in records[node][index].version }
+      for a in history.writes.indices {
+        for b in history.writes.indices where a != b && history.writes[a].key == history.writes[b].key {
           let isBefore = versions[a].clock.isKnown(to: versions[b].clock)
-          #expect(isBefore == truth.writes[b].past.contains(a), Self.reproduce(seed))
+          #expect(isBefore == history.writes[b].past.contains(a), Self.reproduce(seed))
         }
       }
       for (node, replica) in run.replicas.enumerated() {
-        for key in truth.keys {
-          let held = replica.disk?.versions(of: key) ?? []
-          let latest = truth.held(node, key).map { versions[$0] }
-          #expect(Set(held) == Set(latest), Self.reproduce(seed))
-          siblings = max(siblings, held.count)
+        for key in history.keys {
+          let stored = replica.disk?.versions(of: key) ?? []
+          let latest = history.held(node, key).map { versions[$0] }
+          #expect(Set(stored) == Set(latest), Self.reproduce(seed))
+          siblings = max(siblings, stored.count)
         }
       }
-      writes += truth.writes.count
+      writes += history.writes.count
     }
-    #expect(writes > 300, "too little is written to say anything")
+    #expect(writes > 300, "too few writes to be conclusive")
     #expect(siblings > 1)
   }
 
-  @Test func mergingTheValuesOfReplicasIsCommutativeAssociativeAndIdempotent() throws {
+  @Test func `merging versions is commutative, associative and idempotent`() throws {
     let chaos = try Self.chaos()
     var random = Random(seed: 1, stream: "sets of versions")
     for seed in UInt64(0)..<4 {
       let run = try #require(
         chaos.play(try chaos.plan(seed), seed: seed).world as? Simulation<VectorKV>)
-      let written = run.replicas.compactMap(\.disk).flatMap(\.written)
-      let all = written.filter { $0.key == "plan" }.map(\.version)
+      let records = run.replicas.compactMap(\.disk).flatMap(\.written)
+      let versions = records.filter { $0.key == "plan" }.map(\.version)
       for rule in VectorKV.Rule.allCases {
         func merged(_ a: [VectorKV.Version], _ b: [VectorKV.Version]) -> [VectorKV.Version] {
           VectorKV.Version.latest(of: a + b, by: rule)
         }
         for _ in 0..<100 {
-          let sets = (0..<3).map { _ in merged(all.filter { _ in random.below(4) == 0 }, []) }
+          let sets = (0..<3).map { _ in merged(versions.filter { _ in random.below(4) == 0 }, []) }
           #expect(merged(sets[0], sets[1]) == merged(sets[1], sets[0]))
           #expect(
             merged(merged(sets[0], sets[1]), sets[2]) == merged(sets[0], merged(sets[1], sets[2])))
@@ -169,49 +173,56 @@ import Wording
     }
   }
 
-  @Test(.long) func vectorsLoseNothingAndConvergeWhereLamportStampsLoseAWrite() throws {
+  @Test(.long) func `both rules converge, but only Lamport timestamps lose writes`() throws {
     for rule in VectorKV.Rule.allCases {
       let chaos = try Self.chaos(rule)
-      var lost = 0
+      var lostWrites = 0
       var faults = 0
       for seed in UInt64(0)..<sweep(20, 1_000) {
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         let violations = RunVerdict(of: world, demandsProgress: true).violations
-        let others = violations.filter { $0.promise != HistoryGuarantee.lostAcked.promise }
-        #expect(others.map(\.sentence) == [], Self.reproduce(seed, rule))
-        lost += world.rows(of: "lost_acked")?.count ?? 0
+        let otherViolations = violations.filter { $0.promise != HistoryGuarantee.lostAcked.promise }
+        #expect(otherViolations.map(\.sentence) == [], Self.reproduce(seed, rule))
+        lostWrites += world.rows(of: "lost_acked")?.count ?? 0
         faults += world.rows(of: "faults")?.count ?? 0
       }
-      #expect((lost > 0) == (rule == .lamport), "lost under \(rule): \(lost)")
+      #expect((lostWrites > 0) == (rule == .lamport), "lost under \(rule): \(lostWrites)")
       #expect(faults > 300)
     }
   }
 }
 
-/// How many seeds a test tries: few in every run, many in a sweep.
+/// Returns how many seeds to try: `few` normally, and `many` in a sweep.
 private func sweep(_ few: UInt64, _ many: UInt64) -> UInt64 { isSweep ? many : few }
 
-/// What each write of a run could know of, kept as plain sets of writes: no vector, no rule of the system.
+/// An independent oracle for causality. It replays a run's trace and tracks what each write had seen as plain
+/// sets of write numbers, without version vectors.
 private struct CausalHistory {
   struct Write {
     let key: String
-    /// All writes of the key that its writer knew of.
+    /// Every write to the key that the writer had seen.
     let past: Set<Int>
   }
+
   private(set) var writes: [Write] = []
-  /// The numbers of the writes that each node took, in their order.
+  /// The writes that each node accepted, in order.
   private(set) var madeAt: [[Int]]
+  /// The writes that have reached each node, by key.
   private var holds: [[String: Set<Int>]]
-  /// What the last answer about each key told a client, or somebody who asks at a node itself.
+  /// Each requester's context for each key, from its latest response. A requester is a client, or a node that
+  /// was called directly.
   private var told: [[String: Set<Int>]]
-  /// What the asker had been told when it made each request. A retry or a wait at a node does not change it.
+  /// Each request's context when it was issued, which retries and queueing don't change.
   private var asked: [[[String]: Set<Int>]]
-  /// What each message carries, by its name without the number of the copy.
+  /// The writes that each message carries, by message name. Duplicates share a name.
   private var carried: [String: Set<Int>] = [:]
-  /// The write that each request has become.
+  /// The write that each request produced.
   private var taken: [String: Int] = [:]
-  /// The key and the writes of the last answer that each node gave, or that each client got.
+  /// The key and context of each node's latest response.
   private var answers: [(key: String, writes: Set<Int>)]
+  /// The key that each reply is about, by message name.
+  private var keysOfReplies: [String: String] = [:]
+
   var keys: [String] { Set(writes.map(\.key)).sorted() }
 
   init(_ world: any World) {
@@ -221,6 +232,7 @@ private struct CausalHistory {
     asked = Array(repeating: [:], count: world.roster.count)
     answers = Array(repeating: ("", []), count: world.roster.count)
   }
+
   mutating func follow(_ world: any World) {
     for index in 0..<world.traceCount {
       let line = world.traceLine(index)
@@ -245,24 +257,26 @@ private struct CausalHistory {
         carried[name] = answers[node].writes
         keysOfReplies[name] = answers[node].key
       case (.receive, "reply"):
-        // A reply counts only if its operation is still open, and ends with it.
+        // A reply counts only if it completes an operation that was still pending.
         guard index + 1 < world.traceCount, world.traceKind(index + 1) == .outcome else { continue }
         told[node][keysOfReplies[name] ?? ""] = carried[name] ?? []
       default: continue
       }
     }
   }
-  private var keysOfReplies: [String: String] = [:]
-  /// Each write has a value of its own, so its first three words name it.
+
+  /// Returns a request's context. Every write has a unique value, so its first three words identify it.
   private func context(of words: [String], by node: Int) -> Set<Int> {
     asked[node][Array(words.prefix(3))] ?? []
   }
+
   private func key(_ part: String) -> String { String(part.dropFirst("key=".count)) }
 
-  /// What somebody knows of who has read all that a node holds.
+  /// Returns the context that a client gets by reading a key from a node.
   private func read(_ key: String, at node: Int) -> Set<Int> {
     held(node, key).reduce(into: []) { $0.formUnion(writes[$1].past.union([$1])) }
   }
+
   private mutating func serve(_ words: [String], at node: Int, _ request: String, context: Set<Int>) {
     let key = words[1]
     if words[0] == "read" {
@@ -279,17 +293,20 @@ private struct CausalHistory {
     }
     answers[node] = (key, writes[number].past.union([number]))
   }
-  /// The writes that are here and that no other one here could know of.
+
+  /// Returns a node's writes to a key that none of its other writes supersede.
   func held(_ node: Int, _ key: String) -> Set<Int> {
-    let all = holds[node][key] ?? []
-    return all.filter { write in !all.contains { writes[$0].past.contains(write) } }
+    let candidates = holds[node][key] ?? []
+    return candidates.filter { write in !candidates.contains { writes[$0].past.contains(write) } }
   }
-  /// What there is of each write, by its number; asked for by node and place.
+
+  /// Returns one value per write, in write order. `value` takes a node and an index into the writes it
+  /// accepted.
   func inOrder<T>(_ value: (Int, Int) -> T) -> [T] {
-    var all: [(Int, T)] = []
+    var numberedValues: [(Int, T)] = []
     for (node, numbers) in madeAt.enumerated() {
-      for (place, number) in numbers.enumerated() { all.append((number, value(node, place))) }
+      for (index, number) in numbers.enumerated() { numberedValues.append((number, value(node, index))) }
     }
-    return all.sorted { $0.0 < $1.0 }.map(\.1)
+    return numberedValues.sorted { $0.0 < $1.0 }.map(\.1)
   }
 }

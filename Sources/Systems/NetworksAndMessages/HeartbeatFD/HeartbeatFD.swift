@@ -1,16 +1,18 @@
 import Engine
 
-/// A failure detector that suspects every crashed node in the end and, in a calm network, no running one.
+/// A heartbeat failure detector that eventually suspects every crashed node and, once the network is stable,
+/// no live one.
 ///
-/// Nodes send heartbeats to a monitor. It suspects a node that is silent for too long, and takes that back
-/// when it hears the node again. With `detector fixed`, too long is `timeout`. With `detector phi`, it is the
-/// time at which the phi of the silence reaches `threshold`. With `take_back off`, a suspicion lasts for
-/// ever: the classic bug.
+/// Nodes send heartbeats to a monitor, which suspects any node that stays silent for too long and clears the
+/// suspicion when it hears from the node again. With `detector fixed`, "too long" means `timeout`. With
+/// `detector phi`, it's the time that phi takes to reach `threshold`. With `take_back off`, a suspicion is
+/// never cleared (the classic bug).
 ///
-/// Chandra & Toueg define completeness and eventual accuracy. Their timeout grows with each mistake; a fixed
-/// one is accurate only if it exceeds the longest gap.
+/// Chandra & Toueg call these two properties completeness and eventual accuracy. Their timeout grows after
+/// each false suspicion; a fixed timeout is accurate only if it exceeds the longest gap between heartbeats.
 struct HeartbeatFD: System {
   enum Detector: String, CaseIterable, Sendable { case fixed, phi }
+
   var detector = Detector.fixed
   var timeout = Duration.seconds(1)
   var threshold = 8
@@ -22,6 +24,7 @@ struct HeartbeatFD: System {
   var takeBack = true
 
   init() {}
+
   static let description = SystemDescription(
     name: "heartbeat-fd", version: 3, title: "Heartbeat failure detector",
     summary: "n1, n2 and n3 send heartbeats, and the monitor suspects any node that's silent for too long.",
@@ -31,6 +34,7 @@ struct HeartbeatFD: System {
     ],
     leftOut: "gossip-based membership, and a second monitor",
     shape: .tree, nodes: ["monitor", "n1", "n2", "n3"])
+
   static let parameters: [Parameter<HeartbeatFD>] = [
     .time(
       "timeout", \.timeout, .milliseconds(10)...(.seconds(600)),
@@ -52,6 +56,7 @@ struct HeartbeatFD: System {
     ),
     .flag("take_back", \.takeBack, "whether a heartbeat clears the suspicion of its sender"),
   ]
+
   static let eventualInvariants = [
     Invariant<Peer>("the monitor suspects no live node") { peers in
       peers.allSatisfy { monitor in
@@ -59,11 +64,13 @@ struct HeartbeatFD: System {
       }
     }
   ]
+
   static let metrics = [
     Metric<HeartbeatFD>("false_suspicions", .int, "suspicions that began while the node was up", god: true) {
       .int(verdicts(of: $0).count { $0.downSince == nil })
     }
   ]
+
   static let tables = [
     Table<HeartbeatFD>(
       "suspicions", "every suspicion, timed by the monitor's clock",
@@ -89,6 +96,7 @@ struct HeartbeatFD: System {
       }
     }
   ]
+
   static let series = [
     Series<HeartbeatFD>(
       "longest_gap", "the longest heartbeat gap that ended in that second", unit: .milliseconds,
@@ -106,17 +114,24 @@ struct HeartbeatFD: System {
       return counts
     },
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Peer.Disk>) -> Peer {
-    let disk = if case .restart(let kept) = power { kept } else { Peer.Disk() }
-    let watched = id == nodes.first ? Array(nodes.dropFirst()) : []
+    let disk = if case .restart(let savedDisk) = power { savedDisk } else { Peer.Disk() }
+    let isMonitor = id == nodes.first
+    let watchedNodes = isMonitor ? Array(nodes.dropFirst()) : []
     return Peer(
-      id: id, monitor: id == nodes.first ? nil : nodes.first, watched: watched, isLast: id == nodes.last,
+      id: id, monitor: isMonitor ? nil : nodes.first, watched: watchedNodes, isLast: id == nodes.last,
       settings: self, disk: disk)
   }
+
   func adjust(_ node: inout Peer) { node.settings = self }
 
-  /// A suspicion, and the time since which its node was down when it began; nil if the node was up.
-  struct Verdict { let suspicion: Suspicion, downSince: Instant? }
+  /// A suspicion, checked against what really happened.
+  struct Verdict {
+    let suspicion: Suspicion
+    /// When the node went down, or nil if it was up when the suspicion began.
+    let downSince: Instant?
+  }
 
   static func verdicts(of run: Simulation<HeartbeatFD>) -> [Verdict] {
     let suspicions = run.replicas.first?.disk?.suspicions ?? []
@@ -130,17 +145,19 @@ struct HeartbeatFD: System {
       return Verdict(suspicion: suspicion, downSince: downSince)
     }
   }
-  /// Combines a value with the value of the second that contains the instant.
-  static func count(_ value: Int, in instant: Instant, _ values: inout [Int], by add: (Int, Int) -> Int) {
+
+  /// Folds `value` into the entry for the second that contains `instant`. `values` has one entry per second,
+  /// and grows as needed.
+  static func count(_ value: Int, in instant: Instant, _ values: inout [Int], by combine: (Int, Int) -> Int) {
     let second = Int((instant - .zero).inMicroseconds / 1_000_000)
-    // A clock that was set far ahead must not fill the memory.
+    // Don't allocate a huge array when a clock has been set far ahead.
     guard (0..<100_000).contains(second) else { return }
     while values.count <= second { values.append(0) }
-    values[second] = add(values[second], value)
+    values[second] = combine(values[second], value)
   }
 }
 
-/// A suspicion as the monitor records it, with times of its own clock.
+/// The monitor's record of one suspicion. All times are by the monitor's clock.
 struct Suspicion: Sendable {
   let node: NodeID
   let heard: Instant
@@ -148,13 +165,14 @@ struct Suspicion: Sendable {
   var ended: Instant?
 
   fileprivate var row: [Value] {
-    [.node(node), .text("from"), .time(began - .zero)]
-      + (ended.map { [.text("until"), .time($0 - .zero)] } ?? [])
+    var cells: [Value] = [.node(node), .text("from"), .time(began - .zero)]
+    if let endTime = ended { cells += [.text("until"), .time(endTime - .zero)] }
+    return cells
   }
 }
 
 extension Simulation<HeartbeatFD> {
-  /// The true times of all crashes and restarts, which the monitor cannot see.
+  /// Every crash and restart in true time, which the monitor can't see.
   fileprivate var powerChanges: [(node: NodeID, at: Instant, isUp: Bool)] {
     (0..<landmarkCount).compactMap { index in
       let line = traceLine(landmark(index))
@@ -168,22 +186,26 @@ extension Simulation<HeartbeatFD> {
 }
 
 extension HeartbeatFD {
+  /// Either the monitor or one of the nodes it watches.
   struct Peer: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
       case heartbeat(Int)
     }
+
     enum Timer: Hashable, NamedKinds {
       case beat
       case suspect(NodeID)
     }
-    /// The records of the monitor.
+
+    /// The monitor's history, which feeds the tables and charts.
     struct Disk: Sendable, Readable {
       var suspicions: [Suspicion] = []
       /// The longest gap that ended in each second, in milliseconds.
       var longest: [Int] = []
 
-      /// The newest entries of both lists.
+      /// The most recent suspicions and gaps.
       var fields: [Field] {
         let gaps = longest.suffix(8).map { Value.time(.milliseconds($0)) }
         return [
@@ -192,6 +214,7 @@ extension HeartbeatFD {
         ]
       }
     }
+
     /// What the monitor knows about a node.
     struct Watch: Sendable {
       let node: NodeID
@@ -202,24 +225,26 @@ extension HeartbeatFD {
     }
 
     let id: NodeID
-    /// The node that receives the heartbeats; nil for the monitor itself.
+    /// The node to send heartbeats to, or nil on the monitor itself.
     let monitor: NodeID?
     private let watched: [NodeID]
+    /// Whether this is the last node, the only one that sends heartbeats late.
     private let isLast: Bool
     fileprivate(set) var settings: HeartbeatFD
     private(set) var disk: Disk
     fileprivate private(set) var watches: [Watch] = []
     private var sent = 0
     private var isBusy = false
-    /// The monitor's clock at its last event.
+    /// The monitor's clock reading at its last event.
     private var looked = Instant.zero
 
     init(
-      id: NodeID, monitor: NodeID?, watched: [NodeID], isLast: Bool, settings: HeartbeatFD, disk: Disk
+      id: NodeID, monitor: NodeID?, watched watchedNodes: [NodeID], isLast: Bool, settings: HeartbeatFD,
+      disk: Disk
     ) {
       self.id = id
       self.monitor = monitor
-      self.watched = watched
+      self.watched = watchedNodes
       self.isLast = isLast
       self.settings = settings
       self.disk = disk
@@ -243,11 +268,13 @@ extension HeartbeatFD {
         "on the monitor: each node's status, time silent and phi, as of the monitor's last event"
       ) { $0.monitor == nil ? .table($0.watches.map($0.row)) : .none },
     ]
+
     var badge: Badge {
-      let suspects = watches.contains(where: \.isSuspected)
-      let text = monitor == nil ? (suspects ? "SUSP" : "MON") : isBusy ? "BUSY" : "NODE"
-      return Badge(text, tone: isBusy || suspects ? .waiting : monitor == nil ? .strong : .plain)
+      guard monitor == nil else { return isBusy ? Badge("BUSY", tone: .waiting) : Badge("NODE") }
+      let hasSuspects = watches.contains(where: \.isSuspected)
+      return hasSuspects ? Badge("SUSP", tone: .waiting) : Badge("MON", tone: .strong)
     }
+
     private func row(_ watch: Watch) -> [Value] {
       let silence = looked - watch.heard
       let phi = watch.gaps.phi(silence.inMicroseconds, floor: settings.minDeviation.inMicroseconds)
@@ -261,31 +288,39 @@ extension HeartbeatFD {
     // MARK: Watched nodes
 
     mutating func start(_ io: inout Effects<Self>) {
-      if monitor != nil { return beat(&io) }
-      // A crash ends all suspicions, because the monitor forgets them.
+      if monitor != nil {
+        beat(&io)
+        return
+      }
+      // The monitor forgets its suspicions when it crashes, so close any that were still open.
       for index in disk.suspicions.indices where disk.suspicions[index].ended == nil {
         disk.suspicions[index].ended = io.clock
       }
       looked = io.clock
-      let expected = settings.heartbeat.inMicroseconds
+      let expectedGap = settings.heartbeat.inMicroseconds
       for node in watched {
-        let gaps = PhiAccrual(capacity: settings.window, expected: expected)
-        watches.append(Watch(node: node, heard: io.clock, gaps: gaps))
+        let detector = PhiAccrual(capacity: settings.window, expected: expectedGap)
+        watches.append(Watch(node: node, heard: io.clock, gaps: detector))
         expect(watches.count - 1, &io)
       }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .suspect(let node): suspect(node, &io)
       case .beat:
         let isLate = isLast && settings.late > 0 && !isBusy && io.random.chance(ppm: settings.late * 10_000)
-        guard isLate else { return beat(&io) }
+        guard isLate else {
+          beat(&io)
+          return
+        }
         isBusy = true
         let delay = io.random.duration(.zero...settings.lateBy)
         io.note("is busy, so its heartbeat goes out \(delay) late")
         io.setTimer(.beat, after: delay)
       }
     }
+
     private mutating func beat(_ io: inout Effects<Self>) {
       guard let monitor else { return }
       isBusy = false
@@ -297,18 +332,18 @@ extension HeartbeatFD {
     // MARK: The monitor
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      guard case .heartbeat(let count) = message,
+      guard case .heartbeat(let sequenceNumber) = message,
         let index = watches.firstIndex(where: { $0.node == sender })
       else { return }
       looked = io.clock
       let gap = (io.clock - watches[index].heard).inMicroseconds
-      // A heartbeat that is late, duplicated or from a restarted node does not give a valid gap.
-      if count > watches[index].count {
+      // Don't sample the gap before a heartbeat that's reordered, duplicated or from a restarted node.
+      if sequenceNumber > watches[index].count {
         watches[index].gaps.resize(settings.window)
         if watches[index].count > 0 { watches[index].gaps.add(gap) }
       }
       HeartbeatFD.count(Int(gap / 1_000), in: io.clock, &disk.longest, by: max)
-      watches[index].count = count
+      watches[index].count = sequenceNumber
       watches[index].heard = io.clock
       if watches[index].isSuspected {
         guard settings.takeBack else { return }
@@ -316,9 +351,10 @@ extension HeartbeatFD {
       }
       expect(index, &io)
     }
-    /// Sets the timer that begins a suspicion if no heartbeat comes before it.
+
+    /// Restarts the timer that suspects a watched node unless another heartbeat arrives first.
     private func expect(_ index: Int, _ io: inout Effects<Self>) {
-      let patience =
+      let timeout =
         switch settings.detector {
         case .fixed: settings.timeout
         case .phi:
@@ -326,8 +362,9 @@ extension HeartbeatFD {
             watches[index].gaps.silence(
               reaching: settings.threshold, floor: settings.minDeviation.inMicroseconds))
         }
-      io.setTimer(.suspect(watches[index].node), after: patience)
+      io.setTimer(.suspect(watches[index].node), after: timeout)
     }
+
     private mutating func suspect(_ node: NodeID, _ io: inout Effects<Self>) {
       guard let index = watches.firstIndex(where: { $0.node == node }), !watches[index].isSuspected else {
         return
@@ -337,10 +374,11 @@ extension HeartbeatFD {
       disk.suspicions.append(Suspicion(node: node, heard: watches[index].heard, began: io.clock))
       io.note("suspects \(node), silent for \(io.clock - watches[index].heard)")
     }
+
     private mutating func takeBack(_ index: Int, _ io: inout Effects<Self>) {
       watches[index].isSuspected = false
-      if let last = disk.suspicions.lastIndex(where: { $0.node == watches[index].node }) {
-        disk.suspicions[last].ended = io.clock
+      if let latestIndex = disk.suspicions.lastIndex(where: { $0.node == watches[index].node }) {
+        disk.suspicions[latestIndex].ended = io.clock
       }
       io.note("hears from \(watches[index].node) again and stops suspecting it")
     }

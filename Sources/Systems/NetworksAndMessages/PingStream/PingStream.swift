@@ -1,13 +1,13 @@
 import Engine
 
-/// A stream whose numbers, with `transport tcp`, arrive in order and without duplicates in each connection.
+/// A stream of numbers that, with `transport tcp`, arrive in order and without duplicates within each
+/// connection.
 ///
-/// n1 sends the numbers, and n2 records them in the order of arrival. With `transport datagram`, numbers can
-/// be lost, reordered and duplicated.
-///
-/// The stream's rules are in `Stream.swift`.
+/// n1 sends the numbers, and n2 records them as they arrive. With `transport datagram`, they can be lost,
+/// reordered or duplicated. The TCP-like protocol is in `Stream.swift`.
 struct PingStream: System {
   enum Transport: String, CaseIterable, Sendable { case datagram, tcp }
+
   var transport = Transport.datagram
   var count = 5
   var interval = Duration.milliseconds(100)
@@ -15,6 +15,7 @@ struct PingStream: System {
   var giveUpAfter = Duration.seconds(1)
 
   init() {}
+
   static let description = SystemDescription(
     name: "ping-stream", version: 2, title: "Datagrams and TCP",
     summary: "n1 sends the numbers 1 to 5 to n2, which records them as they arrive.",
@@ -25,7 +26,9 @@ struct PingStream: System {
     ],
     leftOut: "TCP's windows, congestion control and connection teardown, and corrupted messages",
     shape: .row, nodes: ["n1", "n2"], strip: "received")
+
   static let latency = Duration.milliseconds(40)
+
   static let parameters: [Parameter<PingStream>] = [
     .choice("transport", \.transport, "raw datagrams, or a TCP-like stream on top of them"),
     .count("count", \.count, 1...50, "how many numbers n1 sends"),
@@ -38,6 +41,7 @@ struct PingStream: System {
       "give_up_after", \.giveUpAfter, .milliseconds(1)...(.seconds(600)),
       "with tcp: how long n1 goes without an ack before it reconnects"),
   ]
+
   static let invariants = [
     Invariant<Peer>("within a connection, n2 receives n1's data in order, with no duplicates") { peers in
       guard let source = peers.first?.source, let sink = peers.last?.sink,
@@ -46,36 +50,49 @@ struct PingStream: System {
       return source.inConnection.starts(with: sink.inConnection)
     }
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
     Peer(receiver: id == nodes.first ? nodes.dropFirst().first : nil, stream: self)
   }
+
   func adjust(_ node: inout Peer) { node.stream = self }
+
   fileprivate var patience: (retransmit: Duration, giveUp: Duration) { (rto, giveUpAfter) }
 
+  /// Either the sender or the receiver.
   struct Peer: Node {
     typealias Request = Never
     typealias Message = StreamMessage
+
     enum Timer: String, CaseIterable, NamedKinds {
       case next, retransmit
       case giveUp = "give_up"
     }
 
-    /// The node that receives the numbers; nil for the receiver itself.
+    /// The node to send numbers to, or nil on the receiver itself.
     let receiver: NodeID?
+
     fileprivate(set) var stream: PingStream {
       didSet { source?.patience = stream.patience }
     }
+
     private(set) var sent: [Int] = []
     private(set) var received: [Int] = []
-    /// The end of the stream that is on this node. The other one is nil.
+    /// The sending end of the stream, or nil on the receiver.
     fileprivate private(set) var source: StreamSource?
+    /// The receiving end of the stream, or nil on the sender.
     fileprivate private(set) var sink: StreamSink?
 
-    init(receiver: NodeID?, stream: PingStream) {
+    init(receiver: NodeID?, stream settings: PingStream) {
       self.receiver = receiver
-      self.stream = stream
-      if receiver == nil { sink = StreamSink() } else { source = StreamSource(patience: stream.patience) }
+      self.stream = settings
+      if receiver == nil {
+        sink = StreamSink()
+      } else {
+        source = StreamSource(patience: settings.patience)
+      }
     }
+
     static let fields: [NodeField<Peer>] = [
       NodeField("sent", .list(.int), "the numbers that this node has sent, in order") {
         .list($0.sent.map(Value.int))
@@ -84,14 +101,16 @@ struct PingStream: System {
         .list($0.received.map(Value.int))
       },
     ]
+
     var badge: Badge {
-      let isOpening = source?.state == .opening
-      return Badge(
-        receiver == nil ? "RECV" : isOpening ? "SYN" : "SEND", tone: isOpening ? .waiting : .plain)
+      if receiver == nil { return Badge("RECV") }
+      return source?.state == .opening ? Badge("SYN", tone: .waiting) : Badge("SEND")
     }
+
     mutating func start(_ io: inout Effects<Self>) {
       if receiver != nil { io.setTimer(.next, after: stream.interval) }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .next: sendNext(&io)
@@ -99,12 +118,16 @@ struct PingStream: System {
       case .giveUp: carryOut(source?.wake(.giveUp, &io.random), &io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      if case .number(let number) = message { return read(number, &io) }
+      if case .number(let number) = message {
+        read(number, &io)
+        return
+      }
       carryOut(source?.take(message, &io.random), &io)
-      guard let (answer, numbers) = sink?.take(message) else { return }
+      guard let (response, numbers) = sink?.take(message) else { return }
       for number in numbers { read(number, &io) }
-      if let answer { io.send(answer, to: sender) }
+      if let response { io.send(response, to: sender) }
     }
 
     private mutating func sendNext(_ io: inout Effects<Self>) {
@@ -116,16 +139,22 @@ struct PingStream: System {
       }
       if sent.count < stream.count { io.setTimer(.next, after: stream.interval) }
     }
+
     private mutating func read(_ number: Int, _ io: inout Effects<Self>) {
-      let isRepeated = received.contains(number)
-      let isLate = received.contains { $0 > number }
+      if received.contains(number) {
+        io.note("reads \(number) again")
+      } else if received.contains(where: { $0 > number }) {
+        io.note("reads \(number) out of order")
+      } else {
+        io.note("reads \(number)")
+      }
       received.append(number)
-      io.note("reads \(number)\(isRepeated ? " again" : isLate ? " out of order" : "")")
     }
-    private func carryOut(_ acts: [StreamSource.Act]?, _ io: inout Effects<Self>) {
-      guard let acts, let receiver else { return }
-      for act in acts {
-        switch act {
+
+    private func carryOut(_ actions: [StreamSource.Act]?, _ io: inout Effects<Self>) {
+      guard let actions, let receiver else { return }
+      for action in actions {
+        switch action {
         case .send(let message): io.send(message, to: receiver)
         case .set(let timer, let delay):
           io.setTimer(timer == .retransmit ? .retransmit : .giveUp, after: delay)

@@ -1,21 +1,22 @@
 import Engine
 
-/// A server with a queue that serves most callers in time again after an overload, if the load is bounded.
+/// A server with a request queue, which recovers from an overload only if its load is bounded.
 ///
-/// Callers arrive whether earlier ones were served or not. With `population`, there are only so many, and
-/// each comes again only after its last call is over. Each waits `timeout` for its answer, and tries again up
-/// to `max_retries` times. The server cannot know that a caller has left, so it works for that caller too.
-/// Therefore retries can keep the queue full long after a short stall: the classic bug, with `queue_cap 0`
-/// and no retry budget. A bound on the load ends this state: a retry budget (`budget on`), or a server that
-/// refuses requests when its queue is full (`queue_cap 80`). So does working for callers who still wait
-/// (`order lifo`, `drop_late on`).
+/// New clients arrive whether or not earlier ones were served. Setting `population` fixes their number
+/// instead, and each one returns only after its previous call ends. A client waits `timeout` for a response
+/// and retries up to `max_retries` times. The server can't tell that a client has given up, so it processes
+/// abandoned requests too. Retries can therefore keep the queue full long after a brief stall: the classic
+/// bug, with `queue_cap 0` and no retry budget. Bounding the load breaks the cycle, either with a retry
+/// budget (`budget on`) or by rejecting requests when the queue is full (`queue_cap 80`). So does favoring
+/// clients that are still waiting (`order lifo`, `drop_late on`).
 ///
-/// The queue by itself is M/M/1, or M/D/1 with `work fixed`. The retry budget follows chapter 21 of "Site
+/// On its own, the queue is M/M/1, or M/D/1 with `work fixed`. The retry budget follows chapter 21 of "Site
 /// Reliability Engineering".
 struct QueueServer: System {
   enum Work: String, CaseIterable, Sendable { case exponential, fixed }
   enum Backoff: String, CaseIterable, Sendable { case none, exponential }
   enum Order: String, CaseIterable, Sendable { case fifo, lifo }
+
   var rate = 80
   var population = 0
   var capacity = 100
@@ -29,6 +30,7 @@ struct QueueServer: System {
   var dropLate = false
 
   init() {}
+
   static let description = SystemDescription(
     name: "queue-server", version: 2, title: "Overload and retry storms",
     summary: "Clients time out after one second and retry, but the server still processes every request.",
@@ -38,7 +40,9 @@ struct QueueServer: System {
     ],
     leftOut: "multiple servers, and the cost of rejecting a request",
     shape: .row, nodes: ["clients", "server"])
+
   static let latency = Duration.milliseconds(1)
+
   static let parameters: [Parameter<QueueServer>] = [
     .count("max_retries", \.maxRetries, 0...10, "how many times a client retries"),
     .choice("backoff", \.backoff, "the delay before a retry: none, or random up to 1s, 2s, 4s ..."),
@@ -57,6 +61,7 @@ struct QueueServer: System {
     .count("capacity", \.capacity, 1...1_000, "how many requests the server can handle per second"),
     .choice("work", \.work, "whether service times are exponential or constant"),
   ]
+
   static let metrics: [Metric<QueueServer>] = [
     Metric("goodput", .int, "on-time responses in the last second") { run in
       guard let clients = run.clients else { return .int(0) }
@@ -74,6 +79,7 @@ struct QueueServer: System {
       .int($0.measuredServer?.refused ?? 0)
     },
   ]
+
   static let series: [Series<QueueServer>] = [
     Series("offered", "requests sent, including retries", unit: .perSecond, chart: "Offered") {
       $0.measuredClients?.offered.series(until: $0.now) ?? []
@@ -88,19 +94,22 @@ struct QueueServer: System {
       "queue", "requests queued at the server, even while it's frozen", unit: .count, chart: "Queue"
     ) { $0.queueLengths },
   ]
+
   static let invariants = [
-    Invariant<Participant>("every client has a response, has given up, or is still trying") { parties in
-      parties.allSatisfy { party in party.clients.map { $0.callers == $0.accountedFor } ?? true }
+    Invariant<Participant>("every client has a response, has given up, or is still trying") { nodes in
+      nodes.compactMap(\.clients).allSatisfy { $0.callers == $0.accountedFor }
     },
-    Invariant("the server is idle only when its queue is empty") { parties in
-      parties.allSatisfy { party in party.server.map { $0.isBusy || $0.queue.isEmpty } ?? true }
+    Invariant("the server is idle only when its queue is empty") { nodes in
+      nodes.compactMap(\.server).allSatisfy { $0.isBusy || $0.queue.isEmpty }
     },
   ]
+
   static let eventualInvariants = [
-    Invariant<Participant>("most requests get a timely response again") { parties in
-      parties.allSatisfy { party in party.clients.map(\.isWellServed) ?? true }
+    Invariant<Participant>("most requests get a timely response again") { nodes in
+      nodes.compactMap(\.clients).allSatisfy(\.isWellServed)
     }
   ]
+
   var unmetAssumption: String? {
     if population == 0, rate > capacity { return "requests arrive faster than the server can handle them" }
     let isProtected = budget || dropLate || order == .lifo
@@ -110,32 +119,37 @@ struct QueueServer: System {
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Participant.Disk>) -> Participant {
     var disk = Participant.Disk()
-    if case .restart(let kept) = power { disk = kept }
-    // The first node has the callers, and the second is the server. Further nodes do nothing.
+    if case .restart(let savedDisk) = power { disk = savedDisk }
+    // The first node runs all the clients, and the second is the server. Any others are idle.
     switch id.index {
     case 0 where nodes.count > 1: return Participant(disk: disk, clients: Callers(self, server: nodes[1]))
     case 1: return Participant(disk: disk, server: Server(self))
     default: return Participant(disk: disk)
     }
   }
+
   func adjust(_ node: inout Participant) {
     node.adjust(self)
   }
 
+  /// A node that runs either all the clients or the server.
   struct Participant: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
-      /// `number` counts the tries of all callers, and `timeout` is the time that this caller waits.
+      /// A request, numbered across all clients and attempts. `timeout` is how long its client will wait.
       case request(Int, timeout: Duration)
       case response(Int)
       /// The queue is full.
       case reject(Int)
     }
+
     enum Timer: NamedKinds {
       case arrive, timeout, retry, done
     }
+
     struct Disk: Sendable {
-      /// The number of tries so far. It is on disk, so that a late answer never matches a newer try.
+      /// The number of attempts so far. It survives restarts, so a late response can't match a newer attempt.
       var tries = 0
     }
 
@@ -148,10 +162,12 @@ struct QueueServer: System {
       self.clients = clients
       self.server = server
     }
+
     fileprivate mutating func adjust(_ settings: QueueServer) {
       clients?.settings = settings
       server?.settings = settings
     }
+
     static let fields: [NodeField<Participant>] = [
       NodeField(
         "responses", .int, "responses in the last second: on-time ones on clients, all of them on the server"
@@ -165,27 +181,34 @@ struct QueueServer: System {
         node.clients.map { .int($0.retries) } ?? .none
       },
       NodeField("tokens", .int, "on clients: how many retries the budget has left") { node in
-        node.clients.map { $0.settings.budget ? .int($0.bucket.tokens) : .none } ?? .none
+        guard let clients = node.clients, clients.settings.budget else { return .none }
+        return .int(clients.bucket.tokens)
       },
       NodeField("wait", .time, "on the server: how long its latest request spent in the queue") { node in
         node.server.map { .time(.microseconds($0.lastWait)) } ?? .none
       },
     ]
+
     var badge: Badge {
-      Badge(clients != nil ? "CALL" : server?.badge ?? "", tone: server?.tone ?? .plain)
+      if clients != nil { return Badge("CALL") }
+      return server?.badge ?? Badge("")
     }
+
     mutating func start(_ io: inout Effects<Self>) {
       clients?.start(&disk, &io)
       server?.start(io)
     }
-    mutating func keepMeasures(of last: Participant) {
-      if let last = last.clients { clients?.keepMeasures(of: last) }
-      if let last = last.server { server?.keepMeasures(of: last) }
+
+    mutating func keepMeasures(of previous: Participant) {
+      if let previousClients = previous.clients { clients?.keepMeasures(of: previousClients) }
+      if let previousServer = previous.server { server?.keepMeasures(of: previousServer) }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       clients?.wake(timer, &disk, &io)
       server?.wake(&io)
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       clients?.receive(message, &disk, &io)
       server?.receive(message, from: sender, &io)
@@ -196,23 +219,24 @@ struct QueueServer: System {
 extension Simulation<QueueServer> {
   var clients: QueueServer.Callers? { replicas.first?.process?.clients }
   var server: QueueServer.Server? { replicas.dropFirst().first?.process?.server }
-  /// The state with the last measurements, even if the node is down now.
+  /// The clients as of their latest measurements, even if their node is down now.
   fileprivate var measuredClients: QueueServer.Callers? { process(lastAt: NodeID(0))?.clients }
+  /// The server as of its latest measurements, even if it's down now.
   fileprivate var measuredServer: QueueServer.Server? { process(lastAt: serverID)?.server }
   fileprivate var serverID: NodeID { NodeID(1) }
 
-  /// The length of the queue at the end of each second, including requests that arrived at a frozen server.
+  /// The queue length at the end of each second, including requests that arrived while the server was frozen.
   fileprivate var queueLengths: [Int] {
     var lengths = measuredServer?.lengths.series(until: now, rest: server?.queue.count ?? 0) ?? []
-    var arrived = Array(repeating: 0, count: lengths.count)
+    var arrivalsPerSecond = Array(repeating: 0, count: lengths.count)
     for arrival in arrivals(waitingAt: serverID) {
       let second = Int(arrival.microseconds / 1_000_000)
-      if arrived.indices.contains(second) { arrived[second] += 1 }
+      if arrivalsPerSecond.indices.contains(second) { arrivalsPerSecond[second] += 1 }
     }
-    var waiting = 0
+    var backlog = 0
     for second in lengths.indices {
-      waiting += arrived[second]
-      lengths[second] += waiting
+      backlog += arrivalsPerSecond[second]
+      lengths[second] += backlog
     }
     return lengths
   }

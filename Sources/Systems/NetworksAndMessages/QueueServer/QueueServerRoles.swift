@@ -1,22 +1,24 @@
 import Engine
 
 extension QueueServer {
-  /// The server, with its queue and the one request that it works on.
+  /// The server, which queues requests and processes them one at a time.
   struct Server: Sendable {
+    /// A request at the server. Times are in microseconds.
     struct Job: Sendable {
       let number: Int
       let caller: NodeID
       let arrived: Int64
       let timeout: Int64
     }
+
     var settings: QueueServer
     private(set) var queue = Deque<Job>()
     private var current: Job?
-    /// How long the last request that it began had waited, in microseconds.
+    /// How long the most recently started request spent in the queue, in microseconds.
     private(set) var lastWait: Int64 = 0
     private(set) var refused = 0
     private var isRefusing = false
-    /// How many requests in a row it refused that had arrived while it was frozen.
+    /// The number of consecutive rejected requests that arrived while the server was frozen.
     private var refusedLate = 0
     private var sent = SlidingWindowCounter()
     private var clock: Int64 = 0
@@ -28,13 +30,17 @@ extension QueueServer {
     var isBusy: Bool { current != nil }
     var answers: Int { sent.count(at: clock) }
     private var isFull: Bool { settings.queueCap > 0 && queue.count >= settings.queueCap }
-    var badge: String { isFull ? "FULL" : isBusy ? "BUSY" : "IDLE" }
-    var tone: Tone { isFull ? .bad : isBusy ? .strong : .plain }
+
+    var badge: Badge {
+      if isFull { return Badge("FULL", tone: .bad) }
+      return isBusy ? Badge("BUSY", tone: .strong) : Badge("IDLE")
+    }
 
     mutating func start(_ io: Effects<Participant>) { lengths.rest(until: io.clock.microseconds) }
-    mutating func keepMeasures(of last: Server) {
-      lengths = last.lengths
-      refused = last.refused
+
+    mutating func keepMeasures(of previous: Server) {
+      lengths = previous.lengths
+      refused = previous.refused
     }
 
     mutating func receive(
@@ -49,61 +55,72 @@ extension QueueServer {
       if isFull {
         if arrival < clock { refusedLate += 1 }
         if !isRefusing { io.note("starts rejecting requests: \(queue.count) are already queued") }
-        (isRefusing, refused) = (true, refused + 1)
-        return io.send(.reject(number), to: sender)
+        isRefusing = true
+        refused += 1
+        io.send(.reject(number), to: sender)
+        return
       }
       isRefusing = false
       queue.append(
         Job(number: number, caller: sender, arrived: clock, timeout: timeout.inMicroseconds))
       if current == nil { takeNext(&io) }
     }
-    /// Answers the request that is done, and begins the next one.
+
+    /// Responds to the request that just finished, and starts the next one.
     mutating func wake(_ io: inout Effects<Participant>) {
       guard let job = current else { return }
       clock = io.clock.microseconds
-      // The server cannot know whether the caller still waits.
+      // The server can't tell whether the client is still waiting.
       io.send(.response(job.number), to: job.caller)
       sent.note(clock)
       current = nil
       takeNext(&io)
       lengths.note(queue.count, at: clock)
     }
+
     private mutating func takeNext(_ io: inout Effects<Participant>) {
       while let job = settings.order == .fifo ? queue.popFirst() : queue.popLast() {
-        let waited = clock - job.arrived
-        // A request that has almost reached its timeout would be answered too late.
-        if settings.dropLate, waited >= job.timeout / 10 * 9 { continue }
+        let queueTime = clock - job.arrived
+        // A request that has used 90% of its timeout would probably finish too late.
+        if settings.dropLate, queueTime >= job.timeout / 10 * 9 { continue }
         current = job
-        lastWait = max(0, waited)
+        lastWait = max(0, queueTime)
         let mean = Duration.microseconds(1_000_000 / Int64(settings.capacity))
-        return io.setTimer(
-          .done, after: settings.work == .fixed ? mean : io.random.exponential(mean: mean))
+        let serviceTime = settings.work == .fixed ? mean : io.random.exponential(mean: mean)
+        io.setTimer(.done, after: serviceTime)
+        return
       }
     }
   }
 
-  /// The callers, which arrive one after the other without waiting for earlier ones (an open loop).
+  /// All of the server's clients. Unless `population` is set, they form an open loop: new ones arrive without
+  /// waiting for earlier ones to finish.
   struct Callers: Sendable {
-    /// One try, which waits for its answer until `deadline`, in microseconds of this node's clock.
+    /// One attempt at a call.
     private struct Try: Sendable {
+      /// When it times out, in microseconds by this node's clock.
       let deadline: Int64
-      /// The number of the try for its caller, from 1.
+      /// Which of its client's attempts this is, starting from 1.
       let ordinal: Int
       var isOpen = true
     }
-    /// A caller that waits before its next try.
-    private struct Pause: Sendable { let end: Int64, ordinal: Int }
+
+    /// A client that's backing off before its next attempt.
+    private struct Pause: Sendable {
+      let end: Int64
+      let ordinal: Int
+    }
 
     let server: NodeID
     var settings: QueueServer
-    /// Each has its own random stream, so that callers arrive at the same times under all settings.
+    // Arrivals and jitter use separate random streams, so retry settings don't affect arrival times.
     private var arrivals = Random(seed: 0, stream: "")
     private var jitter = Random(seed: 0, stream: "")
-    /// The tries in the order of their numbers, from `firstNumber` on. Tries that are over are
-    /// removed only at the front.
+    /// Attempts ordered by request number, starting at `firstRequestNumber`. Finished ones are removed only
+    /// from the front.
     private var tries = Deque<Try>()
     private var firstNumber = 0
-    /// The pauses, ordered by their ends.
+    /// Ordered by due time.
     private var pauses: [Pause] = []
     private(set) var bucket = RetryBudget()
     private var isOutOfTokens = false
@@ -127,26 +144,29 @@ extension QueueServer {
     }
 
     var answers: Int { inTime.count(at: clock) }
-    /// The number of callers whose outcome is known, or who are still trying.
+    /// The number of calls that have succeeded, been abandoned or are still in progress.
     var accountedFor: Int { answered + givenUp + open + pauses.count }
-    /// Whether more than half as many callers were answered in time in the last second as have arrived.
+    /// Whether on-time responses in the last second outnumber half of that second's new calls.
     var isWellServed: Bool { answers * 2 > arrived.count(at: clock) }
 
-    mutating func keepMeasures(of last: Callers) {
-      offered = last.offered
-      goodput = last.goodput
-      wasted = last.wasted
-      late = last.late
+    mutating func keepMeasures(of previous: Callers) {
+      offered = previous.offered
+      goodput = previous.goodput
+      wasted = previous.wasted
+      late = previous.late
     }
+
     mutating func start(_ disk: inout Participant.Disk, _ io: inout Effects<Participant>) {
-      func stream() -> Random {
+      func makeStream() -> Random {
         Random(state: (io.random.next(), io.random.next(), io.random.next(), io.random.next()))
       }
-      (arrivals, jitter) = (stream(), stream())
+      arrivals = makeStream()
+      jitter = makeStream()
       firstNumber = disk.tries
       clock = io.clock.microseconds
       awaitNext(&io)
     }
+
     mutating func wake(
       _ timer: Participant.Timer, _ disk: inout Participant.Disk, _ io: inout Effects<Participant>
     ) {
@@ -162,14 +182,15 @@ extension QueueServer {
         expire(&disk, &io)
         awaitReturn(&io)
       case .retry:
-        while let pause = pauses.first, pause.end <= clock {
+        while let retry = pauses.first, retry.end <= clock {
           pauses.removeFirst()
-          send(pause.ordinal, &disk, &io)
+          send(retry.ordinal, &disk, &io)
         }
         awaitRetry(&io)
       case .done: break
       }
     }
+
     mutating func receive(
       _ message: Participant.Message, _ disk: inout Participant.Disk, _ io: inout Effects<Participant>
     ) {
@@ -179,7 +200,8 @@ extension QueueServer {
       case .response(let number):
         guard close(number) != nil else {
           late += 1
-          return wasted.count(at: clock)
+          wasted.count(at: clock)
+          return
         }
         answered += 1
         inTime.note(clock)
@@ -192,22 +214,24 @@ extension QueueServer {
     }
 
     private mutating func awaitNext(_ io: inout Effects<Participant>) {
-      let all = Int64(max(1, settings.population))
-      let idle = settings.population == 0 ? 1 : all - Int64(open + pauses.count)
-      guard idle > 0 else { return }
-      // All callers together make `rate` calls a second while none of them waits.
-      let mean = 1_000_000 * all / (Int64(settings.rate) * idle)
+      let population = Int64(max(1, settings.population))
+      let idleCount = settings.population == 0 ? 1 : population - Int64(open + pauses.count)
+      guard idleCount > 0 else { return }
+      // When every client is idle, together they make `rate` calls per second.
+      let mean = 1_000_000 * population / (Int64(settings.rate) * idleCount)
       io.setTimer(.arrive, after: arrivals.exponential(mean: .microseconds(mean)))
     }
-    /// A caller may be free again, so the next one comes sooner. To draw the time anew is right, because an
-    /// exponential time does not depend on how long one has waited already.
+
+    /// Reschedules the next arrival, because a client may have become idle. Drawing a new delay is valid
+    /// because the exponential distribution is memoryless.
     private mutating func awaitReturn(_ io: inout Effects<Participant>) {
       if settings.population > 0 { awaitNext(&io) }
     }
+
     private mutating func send(
       _ ordinal: Int, _ disk: inout Participant.Disk, _ io: inout Effects<Participant>
     ) {
-      // Deadlines must be in the order of the tries, because `expire` looks only at the first one.
+      // Keep deadlines sorted, because `expireAttempts` checks only the first one.
       let deadline = max(clock + settings.timeout.inMicroseconds, tries.last?.deadline ?? 0)
       if tries.isEmpty { io.setTimer(.timeout, after: delay(until: deadline)) }
       tries.append(Try(deadline: deadline, ordinal: ordinal))
@@ -217,14 +241,16 @@ extension QueueServer {
       io.send(.request(disk.tries, timeout: settings.timeout), to: server)
       disk.tries += 1
     }
-    /// Ends a try that is still open and returns its number for its caller; nil if the caller has left.
+
+    /// Closes the attempt with this request number and returns its ordinal, or nil if it has already ended.
     private mutating func close(_ number: Int) -> Int? {
-      let place = number - firstNumber
-      guard place >= 0, place < tries.count, tries[place].isOpen else { return nil }
-      tries[place].isOpen = false
+      let index = number - firstNumber
+      guard index >= 0, index < tries.count, tries[index].isOpen else { return nil }
+      tries[index].isOpen = false
       open -= 1
-      return tries[place].ordinal
+      return tries[index].ordinal
     }
+
     private mutating func expire(_ disk: inout Participant.Disk, _ io: inout Effects<Participant>) {
       while let first = tries.first, first.deadline <= clock || !first.isOpen {
         _ = tries.popFirst()
@@ -235,8 +261,10 @@ extension QueueServer {
       }
       if let next = tries.first { io.setTimer(.timeout, after: delay(until: next.deadline)) }
     }
-    /// The delay of a timer, at least 1 ms, because a timer can go off too early on a clock that drifts.
+
+    /// Returns the delay until `time`, but at least 1 ms, because a timer can fire early on a drifting clock.
     private func delay(until time: Int64) -> Duration { .microseconds(max(1_000, time - clock)) }
+
     private mutating func tryAgain(
       after ordinal: Int, _ disk: inout Participant.Disk, _ io: inout Effects<Participant>
     ) {
@@ -246,32 +274,42 @@ extension QueueServer {
       }
       if settings.budget, !bucket.withdraw() {
         if !isOutOfTokens { io.note("has used up its retry budget, so clients give up") }
-        (isOutOfTokens, givenUp) = (true, givenUp + 1)
+        isOutOfTokens = true
+        givenUp += 1
         return
       }
       isOutOfTokens = false
-      guard settings.backoff == .exponential else { return send(ordinal + 1, &disk, &io) }
-      let longest = Self.firstPause << Int64(min(ordinal - 1, 9))
-      let pause = Pause(end: clock + jitter.microseconds(0, through: longest), ordinal: ordinal + 1)
-      pauses.insert(pause, at: pauses.firstIndex { $0.end > pause.end } ?? pauses.count)
+      guard settings.backoff == .exponential else {
+        send(ordinal + 1, &disk, &io)
+        return
+      }
+      let maxDelay = Self.firstPause << Int64(min(ordinal - 1, 9))
+      let retry = Pause(end: clock + jitter.microseconds(0, through: maxDelay), ordinal: ordinal + 1)
+      pauses.insert(retry, at: pauses.firstIndex { $0.end > retry.end } ?? pauses.count)
       awaitRetry(&io)
     }
+
     private func awaitRetry(_ io: inout Effects<Participant>) {
       if let next = pauses.first { io.setTimer(.retry, after: delay(until: next.end)) }
     }
-    /// The longest pause before a second try, in microseconds. It doubles with each further try.
+
+    /// The maximum backoff before the first retry, in microseconds. It doubles with each retry.
     private static let firstPause: Int64 = 1_000_000
   }
 }
 
-/// A token bucket for retries. Each caller adds a tenth of a token, and each retry takes one token.
+/// A token bucket that limits retries. Each new call earns a tenth of a token, and each retry costs a whole
+/// one.
 struct RetryBudget: Sendable {
   private var tenths = 0
   /// The maximum balance, in tenths of a token.
   private static let most = 100
 
   var tokens: Int { tenths / 10 }
+
   mutating func deposit() { tenths = min(tenths + 1, Self.most) }
+
+  /// Spends one token, or returns false if there isn't one.
   mutating func withdraw() -> Bool {
     guard tenths >= 10 else { return false }
     tenths -= 10

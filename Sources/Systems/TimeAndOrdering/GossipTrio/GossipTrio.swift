@@ -1,21 +1,23 @@
 import Engine
 
-/// Three nodes that send each other messages, and share a critical section with at most one node in it.
+/// Three nodes that exchange messages and use Lamport's mutual exclusion algorithm to share a critical
+/// section.
 ///
-/// The engine gives Lamport and vector clocks to the events of every system. This system also has its own
-/// Lamport counter with the same rules, because mutual exclusion needs the time inside each message. The two
-/// agree as long as no client takes part (a client's messages carry no time) and no disk is wiped.
+/// The engine already assigns Lamport and vector clocks to every system's events. This system also keeps its
+/// own Lamport clock, by the same rules, because the algorithm needs a timestamp in each message. The two
+/// agree as long as no client is involved (client messages carry no timestamp) and no disk is wiped.
 ///
-/// With `enter when_heard`, a node enters when its request is the oldest that it knows of and all others have
-/// sent something later. This takes 3(N-1) messages for each entry. With `enter when_first`, it does not wait
-/// for the others: the classic bug. After `retry` a waiting node asks again, because messages can be lost. A
-/// node that restarts gives up its request. Its time is on its disk, because the others would otherwise
-/// ignore its messages as old ones.
+/// With `enter when_heard`, a node enters once its request is the oldest it knows of and it has a later
+/// message from every other node. That takes 3(N-1) messages per entry. With `enter when_first`, it doesn't
+/// wait to hear from them (the classic bug). Messages can be lost, so a waiting node resends its request
+/// after `retry`. A node that restarts abandons its request. Its clock is stored on disk, because the others
+/// would otherwise ignore its messages as stale.
 struct GossipTrio: System {
   enum Entry: String, CaseIterable, Sendable {
     case whenHeard = "when_heard"
     case whenFirst = "when_first"
   }
+
   var senders = 3
   var every = Duration.seconds(2)
   var enter = Entry.whenHeard
@@ -23,13 +25,16 @@ struct GossipTrio: System {
   var retry = Duration.seconds(5)
 
   init() {}
+
   static let description = SystemDescription(
     name: "gossip-trio", version: 3, title: "Lamport clocks",
     summary: "p, q and r exchange occasional messages, and use Lamport clocks to share a lock.",
     sources: ["Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 1978"],
     leftOut: "shared memory, and replacing a node that stays down",
     shape: .ring, nodes: ["p", "q", "r"], examples: ["tell p", "tell q", "tell r", "lock"])
+
   static let latency = Duration.milliseconds(100)
+
   static let parameters: [Parameter<GossipTrio>] = [
     .count(
       "senders", \.senders, 0...10, "how many nodes send messages on their own, starting from the first"),
@@ -44,21 +49,24 @@ struct GossipTrio: System {
       "retry", \.retry, .milliseconds(100)...(.seconds(60)),
       "how long a node waits before retrying nodes that haven't replied"),
   ]
+
   static let invariants = [
     Invariant<Member>("at most one node is in the critical section") { members in
       members.count(where: \.mutex.isInside) <= 1
     },
     Invariant<Member>("the lock is granted in timestamp order") { members in
-      let inside = members.filter(\.mutex.isInside).compactMap(\.mutex.own)
-      let waiting = members.filter { !$0.mutex.isInside }.compactMap(\.mutex.own)
-      return inside.allSatisfy { one in waiting.allSatisfy { one < $0 } }
+      let grantedRequests = members.filter(\.mutex.isInside).compactMap(\.mutex.own)
+      let waitingRequests = members.filter { !$0.mutex.isInside }.compactMap(\.mutex.own)
+      return grantedRequests.allSatisfy { request in waitingRequests.allSatisfy { request < $0 } }
     },
   ]
+
   static let eventualInvariants = [
     Invariant<Member>("the lock is never free while a node waits for it") { members in
       members.contains(where: \.mutex.isInside) || members.allSatisfy { $0.mutex.own == nil }
     }
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Member.Disk>) -> Member {
     switch power {
     case .first: Member(id: id, nodes: nodes, trio: self, disk: Member.Disk(), isNew: true)
@@ -66,17 +74,20 @@ struct GossipTrio: System {
     case .wiped: Member(id: id, nodes: nodes, trio: self, disk: Member.Disk(), isNew: false)
     }
   }
+
   func adjust(_ node: inout Member) { node.trio = self }
 
   enum Request: ClientRequest {
     case tell(peer: String)
     case lock
+
     static var usages: [Usage] {
       [
         Usage("tell", ["PEER"], "sends a message to that node: p, q or r"),
         Usage("lock", [], "requests the lock and returns the request's timestamp once it's granted"),
       ]
     }
+
     init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("tell", 2): self = .tell(peer: words[1].text)
@@ -84,28 +95,38 @@ struct GossipTrio: System {
       default: return nil
       }
     }
+
     var effect: Operation.Effect { .none }
     var key: String? { nil }
     var input: Value? { nil }
   }
 
+  /// A node that chats with its peers and competes with them for the lock.
   struct Member: Node {
-    /// The content of every message: when it was sent, and the time of its sender's open request.
+    /// The timestamps that every message carries.
     struct Said: Readable, Sendable {
+      /// The Lamport time at which the message was sent.
       let time: Int
+      /// The timestamp of the sender's outstanding lock request, if any.
       let asks: Int?
+
       var fields: [Field] {
-        [Field(name: "time", value: .int(time))] + (asks.map { [Field(name: "req", value: .int($0))] } ?? [])
+        var fields = [Field(name: "time", value: .int(time))]
+        if let request = asks { fields.append(Field(name: "req", value: .int(request))) }
+        return fields
       }
     }
+
     enum Message: NamedKinds {
       case chat(Said), request(Said), ack(Said), release(Said)
+
       fileprivate var said: Said {
         switch self {
-        case .chat(let said), .request(let said), .ack(let said), .release(let said): said
+        case .chat(let header), .request(let header), .ack(let header), .release(let header): header
         }
       }
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case talk, retry, leave }
     struct Disk: Sendable { var time = 0 }
 
@@ -113,18 +134,19 @@ struct GossipTrio: System {
     fileprivate(set) var trio: GossipTrio
     private(set) var disk: Disk
     fileprivate private(set) var mutex: LamportMutex
-    /// Whether this is the node's first start. A restarted node must first release its old request.
+    /// False after a restart, when the node must release any request it made before the crash.
     private let isNew: Bool
     private var isTalking = false
     private var call: CallID?
 
-    init(id: NodeID, nodes: [NodeID], trio: GossipTrio, disk: Disk, isNew: Bool) {
-      self.trio = trio
+    init(id: NodeID, nodes: [NodeID], trio settings: GossipTrio, disk: Disk, isNew isFirstBoot: Bool) {
+      self.trio = settings
       self.disk = disk
-      self.isNew = isNew
+      self.isNew = isFirstBoot
       peers = nodes.filter { $0 != id }
       mutex = LamportMutex(id: id, nodes: nodes)
     }
+
     private var talks: Bool { mutex.id.index < trio.senders && !peers.isEmpty }
 
     static let fields: [NodeField<Member>] = [
@@ -133,14 +155,19 @@ struct GossipTrio: System {
       },
       NodeField(
         "state", .symbol(["idle", "waiting", "inside"]), "its status with respect to the critical section"
-      ) { .text($0.mutex.isInside ? "inside" : $0.mutex.own != nil ? "waiting" : "idle") },
+      ) { node in
+        if node.mutex.isInside { return .text("inside") }
+        return .text(node.mutex.own != nil ? "waiting" : "idle")
+      },
       NodeField(
         "queue", .list(.any), "the lock requests it knows about (timestamp and node), oldest first"
       ) { node in .list(node.mutex.queue.map { .list([.int($0.time), .node($0.node)]) }) },
     ]
+
     var badge: Badge {
       if mutex.isInside { return Badge("IN", tone: .strong) }
-      return mutex.own != nil ? Badge("WAIT", tone: .waiting) : Badge(talks ? "TALK" : "QUIET")
+      if mutex.own != nil { return Badge("WAIT", tone: .waiting) }
+      return Badge(talks ? "TALK" : "QUIET")
     }
 
     // MARK: Handlers
@@ -150,6 +177,7 @@ struct GossipTrio: System {
       if !isNew { broadcast(Message.release, &io) }
       talkOn(&io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       tick()
       switch timer {
@@ -166,12 +194,14 @@ struct GossipTrio: System {
       case .leave: leave(&io)
       }
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       tick()
       switch request {
       case .tell(let name):
         guard let peer = io.node(named: name), peers.contains(peer) else {
-          return io.reply(.text("no other node is named \(name)"), to: call, .refused)
+          io.reply(.text("no other node is named \(name)"), to: call, .refused)
+          return
         }
         send(Message.chat, to: peer, &io)
         io.reply(.none, to: call)
@@ -179,28 +209,31 @@ struct GossipTrio: System {
       }
       talkOn(&io)
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      disk.time = max(disk.time, message.said.time) + 1  // IR2: be later than both
+      disk.time = max(disk.time, message.said.time) + 1  // IR2: advance past both clocks
       mutex.hear(message.said.asks, from: sender, at: message.said.time)
       if case .request = message { send(Message.ack, to: sender, &io) }
       enterIfPossible(&io)
       talkOn(&io)
     }
 
-    // MARK: Time
+    // MARK: The Lamport clock
 
     private mutating func tick() { disk.time += 1 }  // IR1: tick between any two events
+
     private mutating func send(
-      _ message: (Said) -> Message, to peer: NodeID, _ io: inout Effects<Self>
+      _ makeMessage: (Said) -> Message, to peer: NodeID, _ io: inout Effects<Self>
     ) {
       tick()
-      io.send(message(Said(time: disk.time, asks: mutex.own?.time)), to: peer)
-    }
-    private mutating func broadcast(_ message: (Said) -> Message, _ io: inout Effects<Self>) {
-      for peer in peers { send(message, to: peer, &io) }
+      io.send(makeMessage(Said(time: disk.time, asks: mutex.own?.time)), to: peer)
     }
 
-    // MARK: Talking
+    private mutating func broadcast(_ makeMessage: (Said) -> Message, _ io: inout Effects<Self>) {
+      for peer in peers { send(makeMessage, to: peer, &io) }
+    }
+
+    // MARK: Chat
 
     private mutating func talkOn(_ io: inout Effects<Self>) {
       guard talks, !isTalking else { return }
@@ -212,7 +245,8 @@ struct GossipTrio: System {
 
     private mutating func ask(_ call: CallID, _ io: inout Effects<Self>) {
       guard mutex.own == nil else {
-        return io.reply(.text(mutex.isInside ? "already inside" : "already waiting"), to: call, .refused)
+        io.reply(.text(mutex.isInside ? "already inside" : "already waiting"), to: call, .refused)
+        return
       }
       mutex.ask(at: disk.time)
       self.call = call
@@ -221,16 +255,18 @@ struct GossipTrio: System {
       io.setTimer(.retry, after: trio.retry)
       enterIfPossible(&io)
     }
+
     private mutating func enterIfPossible(_ io: inout Effects<Self>) {
-      let isTurn = trio.enter == .whenHeard ? mutex.mayEnter : mutex.isFirst
-      guard isTurn, !mutex.isInside, let own = mutex.own, let call else { return }
+      let mayEnter = trio.enter == .whenHeard ? mutex.mayEnter : mutex.isFirst
+      guard mayEnter, !mutex.isInside, let request = mutex.own, let call else { return }
       mutex.enter()
       self.call = nil
       io.cancel(.retry)
       io.setTimer(.leave, after: trio.stay)
       io.note("enters the critical section")
-      io.reply(.int(own.time), to: call)
+      io.reply(.int(request.time), to: call)
     }
+
     private mutating func leave(_ io: inout Effects<Self>) {
       guard mutex.isInside else { return }
       mutex.leave()

@@ -1,0 +1,345 @@
+import Engine
+
+extension TrueTime {
+  /// A transaction that its shard has committed.
+  struct Committed: Equatable, Sendable {
+    let number: Int
+    let key: String
+    let stamp: Instant
+    let epsilon: Duration
+    let wait: Duration
+  }
+
+  /// Two transactions whose timestamps contradict their real-time order.
+  struct Contradiction: Equatable, Sendable {
+    let first: Int
+    let firstStamp: Instant
+    let second: Int
+    let secondStamp: Instant
+  }
+
+  /// The app's record of its transactions, in the order it observed them. That order doesn't depend on any
+  /// clock.
+  struct Notebook: Sendable {
+    /// A transaction that hasn't returned yet.
+    struct Open: Sendable {
+      let number: Int
+      let key: String
+      /// The transaction with the highest timestamp among those that had returned when this one started.
+      fileprivate let floor: (number: Int, stamp: Instant)?
+      fileprivate let call: Int
+    }
+
+    /// A request to the app, which runs one or more transactions.
+    fileprivate struct Call: Sendable {
+      let id: CallID
+      let began: Instant
+      let count: Int
+      /// The keys of the chained transactions that haven't started. Each starts when the previous one
+      /// returns.
+      var rest: [String]
+      var left: Int
+    }
+
+    fileprivate(set) var open: [Open] = []
+    fileprivate(set) var broken: [Contradiction] = []
+    fileprivate(set) var returned: [(number: Int, stamp: Instant)] = []
+    fileprivate var calls: [Call] = []
+    fileprivate var begun = 0
+    fileprivate var latest: (number: Int, stamp: Instant)?
+
+    fileprivate var fields: [Field] {
+      let stamps = returned.suffix(8).map {
+        [Value.text("T\($0.number)"), .text("\(milliseconds($0.stamp)) ms")]
+      }
+      let violationRows = broken.suffix(8).map {
+        [Value.text("T\($0.second)"), .text("not after T\($0.first)")]
+      }
+      return [
+        Field(name: "asked", value: .int(begun)),
+        Field(name: "open", value: .list(open.map { .text("T\($0.number) \($0.key)") })),
+        Field(name: "returned", value: .table(stamps)),
+        Field(name: "broken", value: .table(violationRows)),
+      ]
+    }
+  }
+
+  /// Either the app (the first node) or a shard.
+  struct SpannerServer: Node {
+    typealias Request = TrueTime.Request
+
+    enum Message: NamedKinds {
+      case txn(number: Int, key: String)
+      case done(number: Int, stamp: Instant)
+    }
+
+    enum Timer: String, CaseIterable, NamedKinds { case wait, sync, retry }
+
+    struct Disk: Sendable, Readable {
+      var notebook = Notebook()
+      var log: [Committed] = []
+      /// The last timestamp assigned, even if its transaction never committed.
+      var last = Instant.zero
+
+      /// The app's most recent transactions or, on a shard, the end of its log.
+      var fields: [Field] { notebook.begun > 0 ? notebook.fields : logFields }
+
+      private var logFields: [Field] {
+        let rows = log.suffix(8).map { entry -> [Value] in
+          [.text("T\(entry.number)"), .text(entry.key), .text("\(milliseconds(entry.stamp)) ms")]
+        }
+        let lastStampValue = last == .zero ? Value.none : .text("\(milliseconds(last)) ms")
+        return [
+          Field(name: "committed", value: .int(log.count)), Field(name: "log", value: .table(rows)),
+          Field(name: "last stamp", value: lastStampValue),
+        ]
+      }
+    }
+
+    /// A transaction in progress on a shard. It has no timestamp while another transaction holds its key's
+    /// lock.
+    struct Job: Sendable {
+      let number: Int
+      let key: String
+      let user: NodeID
+      var stamp: Instant?
+      var began = Instant.zero
+      var epsilon = Duration.zero
+    }
+
+    let id: NodeID
+    let nodes: [NodeID]
+    var settings: TrueTime
+    private(set) var disk: Disk
+    private(set) var jobs: [Job] = []
+    /// The clock reading at the last sync.
+    private var synced = Instant.zero
+    /// `TT.now()` as of the last timestamp assigned.
+    private var interval: (earliest: Instant, latest: Instant)?
+    private var epsilonNow: Duration
+
+    init(id: NodeID, nodes: [NodeID], settings: TrueTime, disk: Disk) {
+      self.id = id
+      self.nodes = nodes
+      self.settings = settings
+      self.disk = disk
+      epsilonNow = settings.epsilon
+    }
+
+    private var isUser: Bool { id == nodes.first }
+
+    static let fields: [NodeField<SpannerServer>] = [
+      NodeField("interval", .text, "a shard's TT.now() when it last assigned a timestamp, in ms") { node in
+        node.interval.map { .text("\(tenths($0.earliest))..\(tenths($0.latest))") } ?? .none
+      },
+      NodeField("epsilon", .time, "half the width of TT.now() at the last event") {
+        $0.isUser ? .none : .time($0.epsilonNow)
+      },
+      NodeField("waiting", .int, "transactions in commit wait or waiting for a lock") {
+        .int($0.isUser ? $0.disk.notebook.open.count : $0.jobs.count)
+      },
+      NodeField("done", .int, "transactions committed or acknowledged") {
+        .int($0.isUser ? $0.disk.notebook.returned.count : $0.disk.log.count)
+      },
+      NodeField(
+        "stamps", .list(.text),
+        "on the app: the timestamps it received, in order; on a shard: its latest (in ms)"
+      ) { node in .list(node.lastStamps.map { .text(tenths($0)) }) },
+    ]
+
+    var badge: Badge {
+      if isUser { return Badge("USER") }
+      return jobs.isEmpty ? Badge("SHARD") : Badge("WAIT", tone: .waiting)
+    }
+
+    private var lastStamps: [Instant] {
+      if isUser { return disk.notebook.returned.suffix(4).map(\.stamp) }
+      let stamps: [Instant] = disk.log.suffix(4).map(\.stamp) + jobs.compactMap(\.stamp)
+      return Array(stamps.suffix(4))
+    }
+
+    mutating func start(_ io: inout Effects<Self>) {
+      if isUser {
+        ask(again: true, &io)
+      } else {
+        synced = io.clock
+        io.setTimer(.sync, after: settings.sync)
+      }
+    }
+
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+      switch timer {
+      case .retry: ask(again: true, &io)
+      case .wait: settle(&io)
+      case .sync:
+        synced = io.clock
+        io.setTimer(.sync, after: settings.sync)
+        settle(&io)
+      }
+    }
+
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+      guard isUser, nodes.count > 1 else {
+        io.reply(.none, to: call, .refused)
+        return
+      }
+      switch request {
+      case .commit(let keys):
+        disk.notebook.calls.append(
+          Notebook.Call(
+            id: call, began: io.clock, count: keys.count, rest: Array(keys.dropFirst()), left: keys.count))
+        begin(keys[0], for: disk.notebook.calls.count - 1, &io)
+      case .burst(let key, let count):
+        disk.notebook.calls.append(
+          Notebook.Call(id: call, began: io.clock, count: count, rest: [], left: count))
+        for _ in 0..<count { begin(key, for: disk.notebook.calls.count - 1, &io) }
+      }
+    }
+
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+      switch message {
+      case .txn(let number, let key): take(number, key, from: sender, &io)
+      case .done(let number, let stamp): close(number, stamp, &io)
+      }
+    }
+  }
+}
+
+// MARK: - The app
+
+extension TrueTime.SpannerServer {
+  /// Returns a key's shard, based on its first letter. With two shards, x is on X and y is on Y.
+  private func shard(of key: String) -> NodeID {
+    let letter = Int(key.unicodeScalars.first?.value ?? 0)
+    return nodes[1 + letter % (nodes.count - 1)]
+  }
+
+  private mutating func begin(_ key: String, for callIndex: Int, _ io: inout Effects<Self>) {
+    disk.notebook.begun += 1
+    let transaction = TrueTime.Notebook.Open(
+      number: disk.notebook.begun, key: key, floor: disk.notebook.latest, call: callIndex)
+    disk.notebook.open.append(transaction)
+    io.send(.txn(number: transaction.number, key: key), to: shard(of: key))
+    ask(again: false, &io)
+  }
+
+  /// Sets the retry timer. If `resending` is true, first resends every pending transaction, in case a message
+  /// was lost.
+  private func ask(again resending: Bool, _ io: inout Effects<Self>) {
+    guard !disk.notebook.open.isEmpty else { return }
+    if resending {
+      for transaction in disk.notebook.open {
+        io.send(.txn(number: transaction.number, key: transaction.key), to: shard(of: transaction.key))
+      }
+    }
+    if resending || disk.notebook.open.count == 1 { io.setTimer(.retry, after: .seconds(1)) }
+  }
+
+  private mutating func close(_ number: Int, _ stamp: Instant, _ io: inout Effects<Self>) {
+    guard let index = disk.notebook.open.firstIndex(where: { $0.number == number }) else { return }
+    let transaction = disk.notebook.open.remove(at: index)
+    disk.notebook.returned.append((number, stamp))
+    if let predecessor = transaction.floor, stamp <= predecessor.stamp {
+      disk.notebook.broken.append(
+        TrueTime.Contradiction(
+          first: predecessor.number, firstStamp: predecessor.stamp, second: number, secondStamp: stamp))
+      io.note("T\(number) started after T\(predecessor.number) returned, but its timestamp isn't higher")
+    }
+    let isHighest = disk.notebook.latest.map { $0.stamp < stamp } ?? true
+    if isHighest { disk.notebook.latest = (number, stamp) }
+    if disk.notebook.open.isEmpty { io.cancel(.retry) }
+    disk.notebook.calls[transaction.call].left -= 1
+    let call = disk.notebook.calls[transaction.call]
+    if let next = call.rest.first {
+      disk.notebook.calls[transaction.call].rest.removeFirst()
+      begin(next, for: transaction.call, &io)
+    } else if call.left == 0 {
+      let elapsed = max((io.clock - call.began).inMicroseconds, 1)
+      io.reply(.text("\(Int64(call.count) * 1_000_000 / elapsed) a second"), to: call.id)
+    }
+  }
+}
+
+// MARK: - A shard
+
+extension TrueTime.SpannerServer {
+  private func epsilon(at clock: Instant) -> Duration {
+    let age = max((clock - synced).inMicroseconds, 0)
+    return settings.epsilon + .microseconds(age * Int64(settings.drift) / 1_000_000)
+  }
+
+  private mutating func take(
+    _ number: Int, _ key: String, from app: NodeID, _ io: inout Effects<Self>
+  ) {
+    if let entry = disk.log.last(where: { $0.number == number }) {
+      io.send(.done(number: number, stamp: entry.stamp), to: app)
+      return
+    }
+    if jobs.contains(where: { $0.number == number }) { return }
+    jobs.append(Job(number: number, key: key, user: app))
+    settle(&io)
+  }
+
+  /// Timestamps every transaction that can lock its key and commits those that are ready, until no more can
+  /// proceed.
+  private mutating func settle(_ io: inout Effects<Self>) {
+    epsilonNow = epsilon(at: io.clock)
+    let now = (earliest: io.clock - epsilonNow, latest: io.clock + epsilonNow)
+    stampAll(now, &io)
+    while let index = jobs.indices.filter({ isReady(jobs[$0], now.earliest) }).min(by: isEarlier) {
+      commit(jobs.remove(at: index), &io)
+      stampAll(now, &io)
+    }
+    if let next = jobs.compactMap(\.stamp).min() {
+      // Wait at least 10 µs, because on a fast clock the last few microseconds could round down to zero.
+      io.setTimer(.wait, after: max(next - now.earliest + .microseconds(1), .microseconds(10)))
+    }
+  }
+
+  private func isReady(_ job: Job, _ earliest: Instant) -> Bool {
+    guard let stamp = job.stamp else { return false }
+    return !settings.wait || earliest > stamp  // Spanner, 4.1.2: Commit Wait
+  }
+
+  private func isEarlier(_ a: Int, _ b: Int) -> Bool { (jobs[a].stamp ?? .zero) < (jobs[b].stamp ?? .zero) }
+
+  /// Timestamps every transaction that can lock its key. Each timestamp is higher than all earlier ones.
+  private mutating func stampAll(_ now: (earliest: Instant, latest: Instant), _ io: inout Effects<Self>) {
+    var lockedKeys: Set<String> = []
+    for index in jobs.indices {
+      let holdsLock = lockedKeys.insert(jobs[index].key).inserted
+      guard holdsLock, jobs[index].stamp == nil else { continue }
+      let stamp = max(now.latest, disk.last + .microseconds(1))  // Spanner, 4.1.2: Start
+      disk.last = stamp
+      interval = now
+      jobs[index].stamp = stamp
+      jobs[index].began = io.clock
+      jobs[index].epsilon = epsilonNow
+      io.note("gives T\(jobs[index].number) the timestamp \(milliseconds(stamp)) ms, from TT.now().latest")
+    }
+  }
+
+  private mutating func commit(_ job: Job, _ io: inout Effects<Self>) {
+    guard let stamp = job.stamp else { return }
+    disk.log.append(
+      TrueTime.Committed(
+        number: job.number, key: job.key, stamp: stamp, epsilon: job.epsilon, wait: io.clock - job.began))
+    if settings.wait { io.note("commits T\(job.number): its timestamp is definitely in the past") }
+    io.send(.done(number: job.number, stamp: stamp), to: job.user)
+  }
+}
+
+/// Formats a time in milliseconds with at most one decimal, so that it fits on a node's card.
+private func tenths(_ time: Instant) -> String {
+  milliseconds(Instant(microseconds: time.microseconds / 100 * 100))
+}
+
+/// Formats a time in milliseconds with as many decimals as needed, such as `1014` or `1014.5`.
+private func milliseconds(_ time: Instant) -> String {
+  let (whole, fraction) = abs(time.microseconds).quotientAndRemainder(dividingBy: 1_000)
+  var text = (time.microseconds < 0 ? "-" : "") + String(whole)
+  guard fraction > 0 else { return text }
+  text += "." + String(fraction + 1_000).dropFirst()
+  while text.hasSuffix("0") { text.removeLast() }
+  return text
+}
