@@ -84,7 +84,7 @@ let package = Package(
       swiftSettings: unoptimized),
     .target(name: "TestSupport", dependencies: ["TUI", "Platform"], path: "Tests/TestSupport"),
     .target(name: "Sampling", path: "Tests/Sampling"),
-    // Unoptimized so that runtime traps keep their messages, which EndingTests looks for.
+    // Unoptimized so that runtime traps keep their messages, which ExitTests looks for.
     .executableTarget(
       name: "terminal-probe",
       dependencies: ["Curses", "TUI", "TestSupport", "Platform"],

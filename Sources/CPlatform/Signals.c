@@ -1,11 +1,11 @@
-// Catches requests to stop, and ends the process with a signal.
+// Catches SIGINT and SIGTERM, and terminates the process with a signal.
 #include "CPlatform.h"
 #include <signal.h>
 #include <unistd.h>
 
-static volatile sig_atomic_t received;
+static volatile sig_atomic_t received_signal;
 
-static void record(int number) { received = number; }
+static void record_signal(int number) { received_signal = number; }
 
 static void unblock(int number) {
   sigset_t signals;
@@ -18,13 +18,13 @@ void platform_catch_stop_signals(void) {
   // The parent process may have blocked these signals.
   unblock(SIGINT);
   unblock(SIGTERM);
-  struct sigaction action = {.sa_handler = record, .sa_flags = SA_RESETHAND};
+  struct sigaction action = {.sa_handler = record_signal, .sa_flags = SA_RESETHAND};
   sigemptyset(&action.sa_mask);
   sigaction(SIGINT, &action, NULL);
   sigaction(SIGTERM, &action, NULL);
 }
 
-int platform_received_stop_signal(void) { return received; }
+int platform_received_stop_signal(void) { return received_signal; }
 
 _Noreturn void platform_exit_by_signal(int number) {
   signal(number, SIG_DFL);

@@ -8,22 +8,23 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-/// Opens the program's end of a pseudo-terminal, given our end.
-static int open_program_end(int terminal) {
+/// Opens the child's end of a pseudo-terminal, given our end.
+static int open_child_end(int terminal) {
   char name[128];
   if (ptsname_r(terminal, name, sizeof name) != 0) return -1;
   return open(name, O_RDWR | O_NOCTTY | O_CLOEXEC);
 }
 
 /// Runs in the child. Starts a session on the terminal and drops everything inherited from the parent.
-static _Noreturn void exec_on(int end, const char *path, char *const arguments[], char *const environment[]) {
+static _Noreturn void exec_on_terminal(
+  int child_end, const char *path, char *const arguments[], char *const environment[]) {
   setsid();
-  ioctl(end, TIOCSCTTY, 0);
-  for (int stream = 0; stream < 3; stream++) dup2(end, stream);
+  ioctl(child_end, TIOCSCTTY, 0);
+  for (int stream = 0; stream < 3; stream++) dup2(child_end, stream);
   for (int descriptor = 3; descriptor < 1024; descriptor++) close(descriptor);
-  sigset_t none;
-  sigemptyset(&none);
-  sigprocmask(SIG_SETMASK, &none, NULL);
+  sigset_t no_signals;
+  sigemptyset(&no_signals);
+  sigprocmask(SIG_SETMASK, &no_signals, NULL);
   for (int number = 1; number < 32; number++) signal(number, SIG_DFL);
   execve(path, arguments, environment);
   _exit(127);
@@ -35,11 +36,13 @@ int platform_pty_spawn(
   int terminal = posix_openpt(O_RDWR | O_NOCTTY);
   if (terminal < 0) return -1;
   fcntl(terminal, F_SETFD, FD_CLOEXEC);
-  int end = grantpt(terminal) == 0 && unlockpt(terminal) == 0 ? open_program_end(terminal) : -1;
-  pid_t child = end >= 0 && platform_pty_resize(end, columns, rows) == 0 ? fork() : -1;
-  if (child == 0) exec_on(end, path, arguments, environment);
+  bool is_unlocked = grantpt(terminal) == 0 && unlockpt(terminal) == 0;
+  int child_end = is_unlocked ? open_child_end(terminal) : -1;
+  bool is_ready = child_end >= 0 && platform_pty_resize(child_end, columns, rows) == 0;
+  pid_t child = is_ready ? fork() : -1;
+  if (child == 0) exec_on_terminal(child_end, path, arguments, environment);
   int error = errno;
-  if (end >= 0) close(end);
+  if (child_end >= 0) close(child_end);
   if (child < 0) {
     close(terminal);
     errno = error;
@@ -50,11 +53,11 @@ int platform_pty_spawn(
 }
 
 int platform_pty_unread_bytes(int terminal) {
-  int end = open_program_end(terminal);
-  if (end < 0) return -1;
+  int child_end = open_child_end(terminal);
+  if (child_end < 0) return -1;
   int count = 0;
-  int result = ioctl(end, FIONREAD, &count);
-  close(end);
+  int result = ioctl(child_end, FIONREAD, &count);
+  close(child_end);
   return result == 0 ? count : -1;
 }
 

@@ -1,34 +1,34 @@
-// Merges keys, size changes and signals into one stream of events.
+// Merges key presses, resizes and signals into a single event stream.
 #define _GNU_SOURCE
 #define NCURSES_WIDECHAR 1
-#include "Parts.h"
+#include "Internal.h"
 #include <curses.h>
 #include <poll.h>
 #include <time.h>
 #include <unistd.h>
 
-int64_t ct_milliseconds(void) {
+int64_t ct_now_ms(void) {
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
   return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
 }
 
-static const ct_event nothing = {.kind = CT_NOTHING};
+static const ct_event no_event = {.kind = CT_NO_EVENT};
 
-/// Counts how often in a row ncurses had no input, while none came in. After a broken character, the first
-/// empty answer may leave input behind. After the second one ncurses is not asked again until there is input,
-/// because asking takes as much time as the simulation.
-static int empty_looks;
-static const int enough_looks = 2;
+/// The number of consecutive times that ncurses reported no input. The first empty read can leave input
+/// buffered after a malformed character. After the second, we stop reading until poll reports new input,
+/// because an empty read costs as much time as the simulation does.
+static int empty_reads;
+static const int max_empty_reads = 2;
 
-void ct_events_begin(void) { empty_looks = 0; }
+void ct_events_expect_input(void) { empty_reads = 0; }
 
-static ct_event key(ct_key code) {
-  return (ct_event){.kind = code == CT_NO_KEY ? CT_NOTHING : CT_KEY, .code = code};
+static ct_event key_event(ct_key code) {
+  return (ct_event){.kind = code == CT_NO_KEY ? CT_NO_EVENT : CT_KEY, .code = code};
 }
 
-/// Translates a key code of ncurses.
-static ct_key known_key(wint_t code) {
+/// Translates an ncurses key code.
+static ct_key translate_key(wint_t code) {
   if (code > KEY_F0 && code <= KEY_F(12)) return CT_FUNCTION + (code - KEY_F0);
   switch (code) {
   case KEY_UP: return CT_UP;
@@ -47,136 +47,144 @@ static ct_key known_key(wint_t code) {
   }
 }
 
-/// Reads the next character or key. What was typed before the screen opened comes first.
+/// Reads the next character or key, starting with anything typed before the screen opened.
 static int read_character(wint_t *code) {
-  return ct_take_typed(code) ? OK : get_wch(code);
+  return ct_take_typeahead(code) ? OK : get_wch(code);
 }
 
-// An escape character that came alone may be the Escape key, or the first piece of a late answer.
-enum { longest_wait_in_milliseconds = 300 };
-static int64_t escape_at; // when it came; 0: there is none
-static bool was_escape;   // it was reported as the key, and nothing has come since
+// A lone ESC is ambiguous: it could be the Escape key, or the first byte of a late response to a query.
+enum { escape_timeout_ms = 300 };
+static int64_t pending_escape_time; // when the lone ESC arrived, or 0 if there is none
+static bool just_reported_escape;   // it was reported as the Escape key, and nothing has arrived since
 
-/// Takes the character after an escape character that came alone. Returns whether an answer goes on with it.
-static bool continues_answer(int result, wint_t code) {
-  bool was_alone = escape_at > 0 || was_escape;
-  was_escape = false;
-  if (!was_alone || result != OK || !ct_awaits_answers() || (code != '[' && code != ']')) return false;
-  escape_at = 0;
+/// If `code` shows that a lone ESC was the start of a response, begins parsing that response and returns
+/// true.
+static bool resumes_response(int result, wint_t code) {
+  bool follows_lone_escape = pending_escape_time > 0 || just_reported_escape;
+  just_reported_escape = false;
+  if (!follows_lone_escape || result != OK || !ct_is_awaiting_responses()) return false;
+  if (code != '[' && code != ']') return false;
+  pending_escape_time = 0;
   ct_sequence_begin(code);
   return true;
 }
 
-/// Reports the escape character as the key when nothing has followed it for long enough.
-static bool take_late_escape(void) {
+/// Returns true, once, when a lone ESC has timed out and should be reported as the Escape key.
+static bool take_expired_escape(void) {
   struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
-  if (escape_at == 0 || ct_milliseconds() - escape_at < longest_wait_in_milliseconds) return false;
+  if (pending_escape_time == 0 || ct_now_ms() - pending_escape_time < escape_timeout_ms) return false;
   if (poll(&input, 1, 0) > 0) return false;
-  escape_at = 0;
-  was_escape = true;
+  pending_escape_time = 0;
+  just_reported_escape = true;
   return true;
 }
 
-/// Handles an escape character: it is the Escape key, or it starts an escape sequence.
-static ct_event after_escape(void) {
+/// Handles ESC, which is either the Escape key or the start of an escape sequence.
+static ct_event handle_escape(void) {
   wint_t next;
   int result = read_character(&next);
   if (result == ERR) {
-    if (!ct_awaits_answers()) return key(CT_ESCAPE);
-    escape_at = ct_milliseconds();
-    return nothing;
+    if (!ct_is_awaiting_responses()) return key_event(CT_ESCAPE);
+    pending_escape_time = ct_now_ms();
+    return no_event;
   }
-  if (result == KEY_CODE_YES) return nothing;
-  if (next == 27) {
-    unget_wch(27);
-    return key(CT_ESCAPE);
+  if (result == KEY_CODE_YES) return no_event;
+  if (next == ASCII_ESC) {
+    unget_wch(ASCII_ESC);
+    return key_event(CT_ESCAPE);
   }
   ct_sequence_begin(next);
-  return nothing;
+  return no_event;
 }
 
-// MARK: The stream
+// MARK: The event stream
 
-/// Returns the next event that has already arrived, or CT_NOTHING.
+/// Returns the next event that has already arrived, or CT_NO_EVENT.
 static ct_event read_event(void) {
-  for (int misses = 0; misses < 2;) {
-    int signal = ct_signals_take_stop();
+  for (int failures = 0; failures < 2;) {
+    int signal = ct_signals_take_termination();
     if (signal) return (ct_event){.kind = CT_SIGNAL, .code = (uint32_t)signal};
-    if (ct_signals_take_suspend()) return (ct_event){.kind = CT_CHARACTER, .code = 26};
+    if (ct_signals_take_suspend()) return (ct_event){.kind = CT_CHARACTER, .code = ASCII_CTRL_Z};
     if (ct_signals_take_resize()) {
-      ct_set_program_modes(); // after a stop that we could not catch, the shell's modes are on
-      ct_follow_size();
+      ct_restore_program_modes(); // after an uncatchable SIGSTOP, the shell's modes are in effect
+      ct_update_size();
       return (ct_event){.kind = CT_RESIZED};
     }
-    if (take_late_escape()) return key(CT_ESCAPE);
-    if (empty_looks >= enough_looks) return nothing;
+    if (take_expired_escape()) return key_event(CT_ESCAPE);
+    if (empty_reads >= max_empty_reads) return no_event;
     wint_t code;
     int result = read_character(&code);
     if (result == ERR) {
-      misses++; // a broken UTF-8 sequence is an error too, and more input may follow it
+      failures++; // malformed UTF-8 is also an error, and more input may follow it
       continue;
     }
-    misses = 0;
-    if (continues_answer(result, code)) continue;
-    if (escape_at > 0) { // it was the key, and this is the next one
-      escape_at = 0;
+    failures = 0;
+    if (resumes_response(result, code)) continue;
+    if (pending_escape_time > 0) { // the ESC was the Escape key, so push back what we just read
+      pending_escape_time = 0;
       if (result == KEY_CODE_YES) ungetch((int)code);
       else unget_wch((wchar_t)code);
-      return key(CT_ESCAPE);
+      return key_event(CT_ESCAPE);
     }
-    bool in_sequence = result == OK && ct_sequence_takes(code);
+    bool in_sequence = result == OK && ct_sequence_accepts(code);
     ct_event event;
-    if (result == KEY_CODE_YES) event = ct_sequence_is_paste() ? nothing : key(known_key(code));
-    else if (in_sequence) event = ct_sequence_continue(code);
-    else if (code == 27) event = after_escape();
-    else event = (ct_event){.kind = CT_CHARACTER, .code = code};
-    if (event.kind != CT_NOTHING) return event;
+    if (result == KEY_CODE_YES) {
+      event = ct_sequence_is_paste() ? no_event : key_event(translate_key(code));
+    } else if (in_sequence) {
+      event = ct_sequence_continue(code);
+    } else if (code == ASCII_ESC) {
+      event = handle_escape();
+    } else {
+      event = (ct_event){.kind = CT_CHARACTER, .code = code};
+    }
+    if (event.kind != CT_NO_EVENT) return event;
   }
-  empty_looks++;
-  return nothing;
+  empty_reads++;
+  return no_event;
 }
 
 static bool is_drag(ct_event event) { return event.kind == CT_MOUSE && event.code == CT_DRAG; }
 
-/// Returns the next event that has already arrived. Of several waiting mouse moves, it returns
-/// only the newest.
-static ct_event next_waiting_event(void) {
-  static ct_event kept; // an event that was read after the newest mouse move
-  ct_event event = kept.kind == CT_NOTHING ? read_event() : kept;
-  kept = nothing;
+/// Like read_event, but collapses consecutive mouse drags into the most recent one.
+static ct_event next_coalesced_event(void) {
+  static ct_event lookahead; // the event that followed the last drag
+  ct_event event = lookahead.kind == CT_NO_EVENT ? read_event() : lookahead;
+  lookahead = no_event;
   while (is_drag(event)) {
-    kept = read_event();
-    if (!is_drag(kept)) return event;
-    event = kept;
-    kept = nothing;
+    lookahead = read_event();
+    if (!is_drag(lookahead)) return event;
+    event = lookahead;
+    lookahead = no_event;
   }
   return event;
 }
 
-ct_event ct_next_event(int milliseconds) {
-  int64_t deadline = ct_milliseconds() + milliseconds;
-  for (bool has_looked = false;; has_looked = true) {
-    ct_event event = next_waiting_event();
-    if (event.kind != CT_NOTHING) return event;
-    int64_t left = milliseconds < 0 ? -1 : deadline - ct_milliseconds();
-    if (milliseconds >= 0 && left <= 0) {
-      if (has_looked) return event;
-      left = 0;
+ct_event ct_next_event(int timeout_ms) {
+  int64_t deadline = ct_now_ms() + timeout_ms;
+  for (bool has_polled = false;; has_polled = true) {
+    ct_event event = next_coalesced_event();
+    if (event.kind != CT_NO_EVENT) return event;
+    int64_t remaining_ms = timeout_ms < 0 ? -1 : deadline - ct_now_ms();
+    if (timeout_ms >= 0 && remaining_ms <= 0) {
+      if (has_polled) return event;
+      remaining_ms = 0;
     }
-    if (escape_at > 0) {
-      int64_t rest = escape_at + longest_wait_in_milliseconds - ct_milliseconds();
-      if (left < 0 || rest < left) left = rest > 0 ? rest : 0;
+    if (pending_escape_time > 0) {
+      int64_t escape_remaining_ms = pending_escape_time + escape_timeout_ms - ct_now_ms();
+      if (remaining_ms < 0 || escape_remaining_ms < remaining_ms) {
+        remaining_ms = escape_remaining_ms > 0 ? escape_remaining_ms : 0;
+      }
     }
     struct pollfd sources[] = {
       {.fd = STDIN_FILENO, .events = POLLIN},
       {.fd = ct_signals_wake_descriptor(), .events = POLLIN},
-      {.fd = ct_output_waits() ? ct_output_descriptor() : -1, .events = POLLOUT}};
-    if (poll(sources, 3, (int)left) <= 0) continue;
-    if (sources[0].revents) empty_looks = 0;
+      {.fd = ct_output_is_pending() ? ct_output_descriptor() : -1, .events = POLLOUT}};
+    if (poll(sources, 3, (int)remaining_ms) <= 0) continue;
+    if (sources[0].revents) empty_reads = 0;
     if (sources[1].revents) ct_signals_drain();
     if (sources[2].revents) ct_output_flush(0);
     if (sources[0].revents & (POLLHUP | POLLERR | POLLNVAL)) {
-      if (ct_signals_stopping()) return next_waiting_event(); // already reported: do not busy-wait
+      if (ct_signals_is_terminating()) return next_coalesced_event(); // already reported, so don't spin
       ct_signals_hang_up();
     }
   }

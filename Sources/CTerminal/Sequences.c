@@ -1,31 +1,39 @@
-// Parses the escape sequences that ncurses does not know. Otherwise their letters would arrive as keys
-// and run commands. It understands the mouse, pasted text and the common keys, whatever TERM says, and drops
-// all other sequences.
-#include "Parts.h"
+// Parses the escape sequences that ncurses doesn't recognize, whose letters would otherwise arrive as key
+// presses and trigger commands. It decodes mouse reports, bracketed pastes and common keys regardless of
+// TERM, and discards everything else.
+#include "Internal.h"
 #include <stdlib.h>
 #include <string.h>
 
 typedef enum {
-  OUTSIDE, CONTROL_SEQUENCE, SINGLE_SHIFT, STRING, STRING_ESCAPE, OLD_MOUSE, PASTE
+  GROUND,           // not in a sequence
+  CONTROL_SEQUENCE, // after ESC [
+  SINGLE_SHIFT,     // after ESC O
+  STRING,           // in a control string, such as OSC or DCS
+  STRING_ESCAPE,    // after an ESC inside a control string
+  X10_MOUSE,        // after ESC [ M
+  PASTE,            // in a bracketed paste
 } sequence_state;
-enum { longest_gap_in_milliseconds = 100 }; // after a longer gap, the Escape was a key
+
+enum { max_gap_ms = 100 }; // a longer pause between bytes abandons the sequence
 static sequence_state state;
 static char parameters[24];
 static size_t parameter_count;
-static int64_t last_byte_at;
+static int64_t last_byte_time;
 
-static const char end_of_paste[] = "\033[201~";
-static size_t end_matched; // how many characters of it have arrived
-static uint32_t *pasted;
-static size_t pasted_count, pasted_capacity;
+static const char paste_terminator[] = "\033[201~";
+static size_t terminator_matched; // how many characters of the terminator have arrived
+static uint32_t *paste_buffer;
+static size_t paste_length;
+static size_t paste_capacity;
 
-static const ct_event nothing = {.kind = CT_NOTHING};
+static const ct_event no_event = {.kind = CT_NO_EVENT};
 
-static ct_event key(ct_key code) {
-  return (ct_event){.kind = code == CT_NO_KEY ? CT_NOTHING : CT_KEY, .code = code};
+static ct_event key_event(ct_key code) {
+  return (ct_event){.kind = code == CT_NO_KEY ? CT_NO_EVENT : CT_KEY, .code = code};
 }
 
-static ct_key final_key(char final) {
+static ct_key key_for_final_byte(char final) {
   switch (final) {
   case 'A': return CT_UP;
   case 'B': return CT_DOWN;
@@ -41,20 +49,21 @@ static ct_key final_key(char final) {
   }
 }
 
-uint32_t ct_number_pad_character(wint_t final) {
+uint32_t ct_keypad_character(wint_t final) {
   if (final == 'X') return '=';
-  // The finals j to y stand for * + , - . / and the ten digits, in ASCII order.
+  // The final bytes j to y stand for * + , - . / and the ten digits, in ASCII order.
   return final >= 'j' && final <= 'y' ? final - 'j' + '*' : 0;
 }
 
 /// Decodes `ESC O final`.
-static ct_event single_shift(wint_t final) {
-  uint32_t character = ct_number_pad_character(final);
+static ct_event parse_single_shift(wint_t final) {
+  uint32_t character = ct_keypad_character(final);
   if (character) return (ct_event){.kind = CT_CHARACTER, .code = character};
-  return key(final < 0x80 ? final_key((char)final) : CT_NO_KEY);
+  return key_event(final < 0x80 ? key_for_final_byte((char)final) : CT_NO_KEY);
 }
 
-static ct_key numbered_key(int number) {
+/// Decodes the number in `ESC [ number ~`.
+static ct_key key_for_number(int number) {
   switch (number) {
   case 1: case 7: return CT_HOME;
   case 3: return CT_DELETE;
@@ -68,150 +77,151 @@ static ct_key numbered_key(int number) {
   }
 }
 
-/// Makes a mouse event. `button` has the encoding of xterm, and `column` and `row` count from 1.
-static ct_event mouse(long button, bool is_release, long column, long row) {
-  enum { modifiers = 4 | 8 | 16, motion = 32, wheel = 64, furthest = 10000 };
+/// Builds a mouse event. `button` uses xterm's encoding, and `column` and `row` are one-based.
+static ct_event mouse_event(long button, bool is_release, long column, long row) {
+  enum { modifiers = 4 | 8 | 16, motion = 32, wheel = 64, max_coordinate = 10000 };
   ct_mouse_action action;
   switch (button & ~(long)modifiers) {
   case 0: action = is_release ? CT_RELEASE : CT_PRESS; break;
   case motion: action = CT_DRAG; break;
   case wheel: action = CT_WHEEL_UP; break;
   case wheel + 1: action = CT_WHEEL_DOWN; break;
-  default: return nothing;
+  default: return no_event;
   }
-  if (column < 1 || row < 1 || column > furthest || row > furthest) return nothing;
+  if (column < 1 || row < 1 || column > max_coordinate || row > max_coordinate) return no_event;
   return (ct_event){CT_MOUSE, action, (int32_t)column - 1, (int32_t)row - 1};
 }
 
-/// Parses `<button;column;row`. It ends with M, or with m when the button was released.
-static ct_event sgr_mouse(bool is_release) {
+/// Parses the parameters of an SGR mouse report, `<button;column;row`. The final byte is m for a release, and
+/// M otherwise.
+static ct_event parse_sgr_mouse(bool is_release) {
   char *end = parameters;
   long values[3];
   for (int i = 0; i < 3; i++) {
-    if (*end != (i == 0 ? '<' : ';')) return nothing;
+    if (*end != (i == 0 ? '<' : ';')) return no_event;
     values[i] = strtol(end + 1, &end, 10);
   }
-  return *end == 0 ? mouse(values[0], is_release, values[1], values[2]) : nothing;
+  return *end == 0 ? mouse_event(values[0], is_release, values[1], values[2]) : no_event;
 }
 
-/// Parses the old form of mouse reports: three characters, each 32 more than its number. Some terminals know
-/// only this form, which ends at column 95.
-static ct_event old_mouse(void) {
+/// Parses an X10 mouse report: three bytes, each offset by 32. It can't go past column 95, but some terminals
+/// support nothing else.
+static ct_event parse_x10_mouse(void) {
   long button = parameters[0] - 32;
-  bool is_release = (button & ~28L) == 3; // the old form does not say which button
-  return mouse(is_release ? 0 : button, is_release, parameters[1] - 32, parameters[2] - 32);
+  bool is_release = (button & ~28L) == 3; // X10 doesn't say which button was released
+  return mouse_event(is_release ? 0 : button, is_release, parameters[1] - 32, parameters[2] - 32);
 }
 
 static ct_event end_control_sequence(char final) {
   parameters[parameter_count] = 0;
-  if (parameters[0] == '?' && final == 'c') ct_note_last_answer();
-  if (parameter_count == sizeof parameters - 1) return nothing; // too long for any sequence that we know
-  if (final == '~') return strchr(parameters, ';') ? nothing : key(numbered_key(atoi(parameters)));
-  if (parameters[0] == '<' && (final == 'M' || final == 'm')) return sgr_mouse(final == 'm');
-  return parameter_count == 0 ? key(final_key(final)) : nothing;
+  if (parameters[0] == '?' && final == 'c') ct_mark_responses_complete();
+  if (parameter_count == sizeof parameters - 1) return no_event; // longer than any sequence we recognize
+  if (final == '~') return strchr(parameters, ';') ? no_event : key_event(key_for_number(atoi(parameters)));
+  if (parameters[0] == '<' && (final == 'M' || final == 'm')) return parse_sgr_mouse(final == 'm');
+  return parameter_count == 0 ? key_event(key_for_final_byte(final)) : no_event;
 }
 
 // MARK: Pasted text
 
-const uint32_t *ct_pasted(void) { return pasted; }
+const uint32_t *ct_pasted_text(void) { return paste_buffer; }
 bool ct_sequence_is_paste(void) { return state == PASTE; }
 
-static void keep_pasted(uint32_t character) {
-  if (pasted_count == CT_LONGEST_PASTE) return;
-  if (pasted_count == pasted_capacity) {
-    size_t capacity = pasted_capacity > 0 ? 2 * pasted_capacity : 1024;
-    uint32_t *larger = realloc(pasted, capacity * sizeof *larger);
-    if (!larger) return;
-    pasted = larger;
-    pasted_capacity = capacity;
+static void append_to_paste(uint32_t character) {
+  if (paste_length == CT_MAX_PASTE_LENGTH) return;
+  if (paste_length == paste_capacity) {
+    size_t capacity = paste_capacity > 0 ? 2 * paste_capacity : 1024;
+    uint32_t *resized = realloc(paste_buffer, capacity * sizeof *resized);
+    if (!resized) return;
+    paste_buffer = resized;
+    paste_capacity = capacity;
   }
-  pasted[pasted_count++] = character;
+  paste_buffer[paste_length++] = character;
 }
 
-static ct_event continue_paste(uint32_t character, bool is_late) {
-  enum { control_c = 3 };
-  // The end can be lost with a connection. Then Ctrl-C, typed by itself, gives the keys back.
-  if (character == control_c && is_late) {
-    state = OUTSIDE;
-    return (ct_event){.kind = CT_CHARACTER, .code = control_c};
+static ct_event continue_paste(uint32_t character, bool follows_pause) {
+  // A dropped connection can lose the terminator, so a Ctrl-C typed after a pause abandons the paste.
+  if (character == ASCII_CTRL_C && follows_pause) {
+    state = GROUND;
+    return (ct_event){.kind = CT_CHARACTER, .code = ASCII_CTRL_C};
   }
-  if (character == (uint32_t)end_of_paste[end_matched]) {
-    if (++end_matched < sizeof end_of_paste - 1) return nothing;
-    state = OUTSIDE;
-    return (ct_event){.kind = CT_PASTE, .code = (uint32_t)pasted_count};
+  if (character == (uint32_t)paste_terminator[terminator_matched]) {
+    if (++terminator_matched < sizeof paste_terminator - 1) return no_event;
+    state = GROUND;
+    return (ct_event){.kind = CT_PASTE, .code = (uint32_t)paste_length};
   }
-  // It was not the end. Without its escape character it is text.
-  for (size_t i = 1; i < end_matched; i++) keep_pasted((uint32_t)end_of_paste[i]);
-  end_matched = character == 27 ? 1 : 0;
-  if (end_matched == 0) keep_pasted(character);
-  return nothing;
+  // The partial match wasn't the terminator after all. Keep it as text, minus the ESC.
+  for (size_t i = 1; i < terminator_matched; i++) append_to_paste((uint32_t)paste_terminator[i]);
+  terminator_matched = character == ASCII_ESC ? 1 : 0;
+  if (terminator_matched == 0) append_to_paste(character);
+  return no_event;
 }
 
 // MARK: Sequences
 
-/// Whether a character can stand in an answer to one of the questions of ct_ask, at this place.
-static bool fits_answer(wint_t character) {
+/// Whether `character` could come next in a response to one of the queries in ct_query_terminal.
+static bool could_continue_response(wint_t character) {
   if (character == 0 || character >= 0x80) return false;
   if (state == CONTROL_SEQUENCE) return strchr("0123456789;?$yRc", (int)character);
-  static const char in_colors[] = "0123456789abcdefABCDEFrg:;/#\033\\\a";
-  return (state == STRING || state == STRING_ESCAPE) && strchr(in_colors, (int)character);
+  static const char color_characters[] = "0123456789abcdefABCDEFrg:;/#\033\\\a";
+  return (state == STRING || state == STRING_ESCAPE) && strchr(color_characters, (int)character);
 }
 
-bool ct_sequence_takes(wint_t character) {
-  // Pasted text may come slowly, and none of it may become a key. So it lasts until its end. An answer of the
-  // terminal may come in pieces, with any gap between them.
-  bool is_late = state != PASTE && ct_milliseconds() - last_byte_at > longest_gap_in_milliseconds;
-  if (is_late && !(ct_awaits_answers() && fits_answer(character))) state = OUTSIDE;
-  return state != OUTSIDE;
+bool ct_sequence_accepts(wint_t character) {
+  // A paste never times out, because it can arrive slowly and none of it may turn into key presses. A
+  // response to a query can also arrive in fragments, with arbitrary delays between them.
+  bool follows_pause = state != PASTE && ct_now_ms() - last_byte_time > max_gap_ms;
+  if (follows_pause && !(ct_is_awaiting_responses() && could_continue_response(character))) state = GROUND;
+  return state != GROUND;
 }
 
-void ct_sequence_begin(wint_t second) {
-  last_byte_at = ct_milliseconds();
+void ct_sequence_begin(wint_t introducer) {
+  last_byte_time = ct_now_ms();
   parameter_count = 0;
-  if (second == '[') state = CONTROL_SEQUENCE;
-  else if (second == 'O') state = SINGLE_SHIFT;
-  else if (second > 0 && second < 0x80 && strchr("]P_^X", (int)second)) state = STRING;
-  // anything else is Alt with a letter, which has no meaning here
+  if (introducer == '[') state = CONTROL_SEQUENCE;
+  else if (introducer == 'O') state = SINGLE_SHIFT;
+  else if (introducer > 0 && introducer < 0x80 && strchr("]P_^X", (int)introducer)) state = STRING;
+  // Anything else is Alt plus a key, which we don't use.
 }
 
 ct_event ct_sequence_continue(wint_t character) {
-  int64_t now = ct_milliseconds();
-  bool is_late = now - last_byte_at > longest_gap_in_milliseconds;
-  last_byte_at = now;
-  ct_event event = nothing;
+  int64_t now = ct_now_ms();
+  bool follows_pause = now - last_byte_time > max_gap_ms;
+  last_byte_time = now;
+  ct_event event = no_event;
   switch (state) {
-  case PASTE: return continue_paste(character, is_late);
-  case STRING: // a string ends with BEL or ESC \.
-    if (character == 7) state = OUTSIDE;
-    if (character == 27) state = STRING_ESCAPE;
-    return nothing;
+  case PASTE: return continue_paste(character, follows_pause);
+  case STRING: // terminated by BEL or ST (ESC backslash)
+    if (character == ASCII_BEL) state = GROUND;
+    if (character == ASCII_ESC) state = STRING_ESCAPE;
+    return no_event;
   case STRING_ESCAPE:
-    state = character == '\\' ? OUTSIDE : STRING;
-    return nothing;
+    state = character == '\\' ? GROUND : STRING;
+    return no_event;
   case SINGLE_SHIFT:
-    event = single_shift(character);
+    event = parse_single_shift(character);
     break;
-  case OLD_MOUSE:
+  case X10_MOUSE:
     parameters[parameter_count++] = character < 0x80 ? (char)character : 0;
-    if (parameter_count < 3) return nothing;
-    event = old_mouse();
+    if (parameter_count < 3) return no_event;
+    event = parse_x10_mouse();
     break;
   default:
     if (character >= 0x20 && character <= 0x3F) {
       if (parameter_count < sizeof parameters - 1) parameters[parameter_count++] = (char)character;
-      return nothing;
+      return no_event;
     }
     if (character == 'M' && parameter_count == 0) {
-      state = OLD_MOUSE;
-      return nothing;
+      state = X10_MOUSE;
+      return no_event;
     }
     if (character == '~' && parameter_count == 3 && memcmp(parameters, "200", 3) == 0) {
       state = PASTE;
-      pasted_count = end_matched = 0;
-      return nothing;
+      paste_length = 0;
+      terminator_matched = 0;
+      return no_event;
     }
     if (character < 0x80) event = end_control_sequence((char)character);
   }
-  state = OUTSIDE;
+  state = GROUND;
   return event;
 }

@@ -32,7 +32,7 @@ package struct TerminalProcess: Sendable {
   /// The CPU time used so far, or nil if the process is gone.
   package var cpuTime: Duration? { Platform.cpuTime(of: id) }
 
-  /// How many of the bytes we typed the program hasn't read yet.
+  /// The number of bytes written to the terminal that the program hasn't read yet.
   package var unreadByteCount: Int { max(0, Int(platform_pty_unread_bytes(terminal.rawValue))) }
 
   package func resize(columns: Int, rows: Int) {

@@ -7,14 +7,14 @@
 // The operations on paths that swift-system doesn't provide.
 
 extension FilePermissions {
-  /// `rw-r--r--`, the usual permissions for a new file.
+  /// `rw-r--r--`, the default permissions for a new file.
   package static var worldReadable: Self { [.ownerReadWrite, .groupRead, .otherRead] }
 }
 
 /// What `stat` reports about a file.
 package struct FileMetadata: Sendable {
   package let isRegularFile: Bool
-  /// In bytes.
+  /// The size in bytes.
   package let size: Int
 
   fileprivate init?(path: UnsafePointer<CChar>) {

@@ -33,6 +33,8 @@ package struct LocalTime {
   package var day: String {
     "\(fields.tm_year + 1900)-\(Self.twoDigits(fields.tm_mon + 1))-\(Self.twoDigits(fields.tm_mday))"
   }
+
+  /// The hour, from `00` to `23`. The minute and second also have two digits.
   package var hour: String { Self.twoDigits(fields.tm_hour) }
   package var minute: String { Self.twoDigits(fields.tm_min) }
   package var second: String { Self.twoDigits(fields.tm_sec) }

@@ -27,7 +27,7 @@ package struct Signal: RawRepresentable, Hashable, Sendable {
   }
 }
 
-/// Catches Ctrl-C and SIGTERM so the program can exit cleanly. The same signal again ends it immediately.
+/// Catches Ctrl-C and SIGTERM so the program can exit cleanly. Repeating the signal kills it immediately.
 package struct StopSignal: Sendable {
   /// Installs the handlers. They interrupt a blocking system call instead of restarting it.
   package init() { platform_catch_stop_signals() }
@@ -38,7 +38,7 @@ package struct StopSignal: Sendable {
     return number == 0 ? nil : Signal(rawValue: number)
   }
 
-  /// Ends the process with the signal that was caught, if any.
+  /// If a signal was caught, terminates the process with it.
   package func passOn() {
     if let received { CurrentProcess.exit(by: received) }
   }

@@ -1,23 +1,25 @@
-/// Whether a terminal's background is dark or light, which decides the colours of text.
+/// Whether the terminal's background is dark or light, which determines the text colors.
 package enum Background: Hashable, Sendable {
   case dark, light
 
-  /// Decides by the perceived brightness of a colour, given as 0xRRGGBB.
+  /// Classifies a 0xRRGGBB color by its luma, using the Rec. 709 coefficients.
   package init(rgb: Int) {
     let red = rgb >> 16 & 0xFF
     let green = rgb >> 8 & 0xFF
     let blue = rgb & 0xFF
-    self = 2 * (2126 * red + 7152 * green + 722 * blue) > 10_000 * 255 ? .light : .dark
+    let luma = 2126 * red + 7152 * green + 722 * blue
+    let maxLuma = 10_000 * 255
+    self = 2 * luma > maxLuma ? .light : .dark
   }
 
-  /// Uses the colour that the terminal answered (0xRRGGBB), or else `COLORFGBG` (`0;15` is black on white).
-  /// The default is dark.
-  package init(answer: Int?, environment: [String: String]) {
-    if let answer {
-      self.init(rgb: answer)
+  /// Uses the 0xRRGGBB color that the terminal reported, if any, and otherwise `COLORFGBG` (where `0;15`
+  /// means black on white). Defaults to dark.
+  package init(answer rgb: Int?, environment: [String: String]) {
+    if let rgb {
+      self.init(rgb: rgb)
       return
     }
-    let index = environment["COLORFGBG"]?.split(separator: ";").last.flatMap { Int($0) }
-    self = index == 7 || index == 15 ? .light : .dark
+    let paletteIndex = environment["COLORFGBG"]?.split(separator: ";").last.flatMap { Int($0) }
+    self = paletteIndex == 7 || paletteIndex == 15 ? .light : .dark
   }
 }

@@ -1,16 +1,18 @@
-/// One character cell: a scalar that is one column wide, and its style.
+/// One character on the screen: a Unicode scalar and its style.
 package struct Cell: Hashable, Sendable {
-  /// The whole cell in one machine word, so that it is fast to compare and copy. From the lowest bit on: the
+  /// The cell packed into one word, so that comparing and copying are fast. Starting at the low bit: the
   /// scalar (32 bits), the foreground plus 1 (12), the background plus 1 (12), and the attributes (8).
   package private(set) var bits: UInt64
 
   package init(_ scalar: Unicode.Scalar, _ style: Style = .plain) {
     bits = UInt64(scalar.value) | Self.bits(of: style)
   }
+
   package var scalar: Unicode.Scalar {
     get { Unicode.Scalar(UInt32(truncatingIfNeeded: bits)) ?? "?" }
     set { bits = bits & ~0xFFFF_FFFF | UInt64(newValue.value) }
   }
+
   package var style: Style {
     get {
       Style(
@@ -20,57 +22,62 @@ package struct Cell: Hashable, Sendable {
     }
     set { bits = bits & 0xFFFF_FFFF | Self.bits(of: newValue) }
   }
+
   private static func bits(of style: Style) -> UInt64 {
-    let front = style.foreground + 1
-    let back = style.background + 1
-    return (UInt64(truncatingIfNeeded: front) & 0xFFF) << 32
-      | (UInt64(truncatingIfNeeded: back) & 0xFFF) << 44
+    let foreground = style.foreground + 1
+    let background = style.background + 1
+    return (UInt64(truncatingIfNeeded: foreground) & 0xFFF) << 32
+      | (UInt64(truncatingIfNeeded: background) & 0xFFF) << 44
       | (UInt64(style.attributes.rawValue) & 0xFF) << 56
   }
-  /// The replacement for a cell whose scalar is not one column wide.
+
+  /// What's drawn in place of this cell if its scalar isn't one column wide.
   fileprivate var refused: Cell { Cell("?", style) }
   package static let blank = Cell(" ")
 }
 
-/// A cell with its position. If `isUnder` is set, it is drawn only where the canvas is blank.
+/// A cell and the point where it should be drawn.
 package struct PlacedCell: Sendable {
   package let place: Point
   package let cell: Cell
+  /// Whether to draw the cell only if the canvas is blank at that point.
   package let isUnder: Bool
-  package init(_ cell: Cell, at place: Point, isUnder: Bool) {
+
+  package init(_ cell: Cell, at point: Point, isUnder: Bool) {
     self.cell = cell
-    self.place = place
+    self.place = point
     self.isUnder = isUnder
   }
 }
 
-/// A set of canvas rows in 256 bits. Rows that are 256 apart share a bit. So `contains` may be true for a row
-/// that was never inserted, but it is never false for one that was.
+/// An approximate set of row numbers, stored in 256 bits. Rows 256 apart share a bit, so `contains` can
+/// return a false positive, but never a false negative.
 package struct RowSet: Sendable {
   private var bits: SIMD4<UInt64>
   package static let none = RowSet(bits: .init(repeating: 0))
   package static let all = RowSet(bits: .init(repeating: .max))
+
   package func contains(_ row: Int) -> Bool { bits[row >> 6 & 3] &>> UInt64(row & 63) & 1 == 1 }
   package mutating func insert(_ row: Int) { bits[row >> 6 & 3] |= 1 &<< UInt64(row & 63) }
   package mutating func formUnion(_ other: RowSet) { bits |= other.bits }
 }
 
-/// The grid of cells on which everything is drawn. Drawing outside of it, or outside of `clip`,
-/// has no effect.
+/// The grid of cells that everything is drawn on. Drawing outside the canvas or its `clip` has no effect.
 ///
-/// A canvas never has a control character, or any other scalar that is not one column wide. It shows `?`
-/// instead. So no text can send a command to the terminal, wherever the text comes from.
+/// A canvas replaces control characters, and any other scalar that isn't one column wide, with `?`. That way,
+/// untrusted text can never send an escape sequence to the terminal.
 package struct Canvas: Equatable, Sendable {
   package let size: Size
+  /// The cells in row-major order.
   package private(set) var cells: [Cell]
-  /// The area that drawing can change. At first it is the whole canvas.
+  /// The area that drawing is restricted to. Initially the whole canvas.
   package var clip: Rect { didSet { open = clip.intersection(Rect(size)) } }
   /// The part of `clip` that lies on the canvas.
   private var open: Rect
-  /// The position of the terminal's cursor: at the selected item, or in the prompt. Magnifiers and screen
-  /// readers follow it.
+  /// Where to put the terminal's cursor, such as on the selected item or in the prompt. Screen readers and
+  /// magnifiers follow it.
   package var cursor: Point?
-  /// The rows that were drawn on since the caller last emptied this set. A new canvas has all rows in it.
+  /// The rows drawn on since the caller last cleared this set. In a new canvas, every row is dirty.
   package var dirtyRows = RowSet.all
 
   package init(_ size: Size) {
@@ -79,9 +86,13 @@ package struct Canvas: Equatable, Sendable {
     clip = Rect(size)
     open = clip
   }
-  package static func == (a: Canvas, b: Canvas) -> Bool {
-    a.size == b.size && a.clip == b.clip && a.cursor == b.cursor && a.cells == b.cells
+
+  /// Ignores `dirtyRows`.
+  package static func == (lhs: Canvas, rhs: Canvas) -> Bool {
+    lhs.size == rhs.size && lhs.clip == rhs.clip && lhs.cursor == rhs.cursor && lhs.cells == rhs.cells
   }
+
+  /// The cell at `point`. Reading outside the canvas returns a blank.
   package subscript(point: Point) -> Cell {
     get { Rect(size).contains(point) ? cells[point.y * size.width + point.x] : .blank }
     set {
@@ -90,41 +101,43 @@ package struct Canvas: Equatable, Sendable {
       cells[point.y * size.width + point.x] = newValue.scalar.isOneColumn ? newValue : newValue.refused
     }
   }
-  /// Writes `text` from `point` to the right, one cell for each scalar. Returns the column after it.
+
+  /// Writes `text` starting at `point`, one scalar per cell, and returns the column just past its end.
   @discardableResult
   package mutating func write(_ text: String, at point: Point, style: Style = .plain) -> Int {
-    let open = open
+    let bounds = open
     let blank = Cell(" ", style)
     var x = point.x
-    guard point.y >= open.y, point.y < open.maxY else { return x + text.columns }
+    guard point.y >= bounds.y, point.y < bounds.maxY else { return x + text.columns }
     dirtyRows.insert(point.y)
-    let start = point.y * size.width
-    // Most texts are ASCII, which needs no decoding.
-    let count = text.utf8.withContiguousStorageIfAvailable { bytes -> Int? in
+    let rowStart = point.y * size.width
+    // Fast path: most text is ASCII, which needs no decoding.
+    let asciiCount = text.utf8.withContiguousStorageIfAvailable { bytes -> Int? in
       for byte in bytes where byte >= 0x80 { return nil }
-      let first = max(0, open.x - x)
-      let end = min(bytes.count, open.maxX - x)
+      let first = max(0, bounds.x - x)
+      let end = min(bytes.count, bounds.maxX - x)
       guard first < end else { return bytes.count }
       cells.withUnsafeMutableBufferPointer { cells in
         for index in first..<end {
           var cell = blank
           cell.scalar = (0x20...0x7E).contains(bytes[index]) ? Unicode.Scalar(bytes[index]) : "?"
-          cells[start + x + index] = cell
+          cells[rowStart + x + index] = cell
         }
       }
       return bytes.count
     }
-    if case .some(.some(let count)) = count { return x + count }
+    if case .some(.some(let count)) = asciiCount { return x + count }
     for scalar in text.unicodeScalars {
-      if x >= open.x, x < open.maxX {
+      if x >= bounds.x, x < bounds.maxX {
         var cell = blank
         cell.scalar = scalar.isOneColumn ? scalar : "?"
-        cells[start + x] = cell
+        cells[rowStart + x] = cell
       }
       x += 1
     }
     return x
   }
+
   package mutating func fill(_ rect: Rect, with cell: Cell = .blank) {
     let rect = rect.intersection(open)
     let cell = cell.scalar.isOneColumn ? cell : cell.refused
@@ -137,54 +150,61 @@ package struct Canvas: Equatable, Sendable {
       }
     }
   }
-  /// Copies a rectangle into a new canvas. Cells that lie outside of this canvas are blank.
+
+  /// Returns a copy of `rect` as a new canvas. Any part outside this canvas is blank.
   package func part(_ rect: Rect) -> Canvas {
-    var part = Canvas(Size(rect.width, rect.height))
-    let inside = rect.intersection(Rect(size))
-    for y in inside.y..<inside.maxY {
-      let from = y * size.width + inside.x
-      let to = (y - rect.y) * rect.width + inside.x - rect.x
-      part.cells.replaceSubrange(to..<to + inside.width, with: cells[from..<from + inside.width])
+    var result = Canvas(Size(rect.width, rect.height))
+    let overlap = rect.intersection(Rect(size))
+    for y in overlap.y..<overlap.maxY {
+      let source = y * size.width + overlap.x
+      let destination = (y - rect.y) * rect.width + overlap.x - rect.x
+      result.cells.replaceSubrange(
+        destination..<destination + overlap.width, with: cells[source..<source + overlap.width])
     }
-    return part
+    return result
   }
-  /// Copies another canvas into this one, with its top left corner at `origin`. Cells outside of
-  /// `clip` are skipped.
+
+  /// Copies `other` onto this canvas with its top left corner at `origin`, respecting `clip`.
   ///
-  /// - Parameter rows: the rows of this canvas that may change.
+  /// - Parameter rows: The rows of this canvas to update. All others are skipped.
   package mutating func put(_ other: Canvas, at origin: Point, rows: RowSet = .all) {
-    let place = Rect(x: origin.x, y: origin.y, width: other.size.width, height: other.size.height)
-    let inside = place.intersection(open)
-    for y in inside.y..<inside.maxY where rows.contains(y) {
+    let target = Rect(x: origin.x, y: origin.y, width: other.size.width, height: other.size.height)
+    let overlap = target.intersection(open)
+    for y in overlap.y..<overlap.maxY where rows.contains(y) {
       dirtyRows.insert(y)
-      let from = (y - origin.y) * other.size.width + inside.x - origin.x
-      let to = y * size.width + inside.x
-      cells.replaceSubrange(to..<to + inside.width, with: other.cells[from..<from + inside.width])
+      let source = (y - origin.y) * other.size.width + overlap.x - origin.x
+      let destination = y * size.width + overlap.x
+      cells.replaceSubrange(
+        destination..<destination + overlap.width, with: other.cells[source..<source + overlap.width])
     }
   }
-  /// Draws cells at their positions. Those with `isUnder` are drawn only where the canvas is blank.
-  package mutating func put(_ placed: [PlacedCell]) {
-    let open = open
+
+  /// Draws each cell at its point. Unlike the other drawing methods, this doesn't check the scalars' widths.
+  package mutating func put(_ placedCells: [PlacedCell]) {
+    let bounds = open
     let width = size.width
     var dirtyRows = dirtyRows
     cells.withUnsafeMutableBufferPointer { cells in
-      for index in placed.indices where open.contains(placed[index].place) {
-        let place = placed[index].place
-        let start = place.y * width
-        if placed[index].isUnder, cells[start + place.x].scalar != " " { continue }
-        cells[start + place.x] = placed[index].cell
-        dirtyRows.insert(place.y)
+      for index in placedCells.indices where bounds.contains(placedCells[index].place) {
+        let point = placedCells[index].place
+        let rowStart = point.y * width
+        if placedCells[index].isUnder, cells[rowStart + point.x].scalar != " " { continue }
+        cells[rowStart + point.x] = placedCells[index].cell
+        dirtyRows.insert(point.y)
       }
     }
     self.dirtyRows = dirtyRows
   }
-  /// Draws with `clip` reduced to its intersection with `rect`.
+
+  /// Calls `draw` with `clip` temporarily narrowed to `rect`.
   package mutating func clipped(to rect: Rect, _ draw: (inout Canvas) -> Void) {
-    let before = clip
+    let previousClip = clip
     clip = clip.intersection(rect)
     draw(&self)
-    clip = before
+    clip = previousClip
   }
+
+  /// The text of each row, without styles.
   package var rows: [String] {
     (0..<size.height).map { y in
       String(String.UnicodeScalarView(cells[y * size.width..<(y + 1) * size.width].map(\.scalar)))

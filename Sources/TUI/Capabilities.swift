@@ -1,18 +1,22 @@
-/// The colours and characters that the terminal can show. They are chosen once, when the program starts.
+/// The colors and characters that the terminal can display, detected once at startup.
 package struct Capabilities: Hashable, Sendable {
+  /// How many colors the terminal can display.
   package enum Colours: Int, Hashable, Comparable, CaseIterable, Sendable {
     case none, eight, palette256
-    package static func < (left: Colours, right: Colours) -> Bool { left.rawValue < right.rawValue }
+    package static func < (lhs: Colours, rhs: Colours) -> Bool { lhs.rawValue < rhs.rawValue }
   }
-  /// Choices by option or configuration. They take precedence over the environment.
+
+  /// Choices from the command line or the settings file, which take precedence over the environment.
   package struct Overrides: Hashable, Sendable {
     package var colours: Colours?
     package var glyphs: GlyphLevel?
+
     package init(colours: Colours? = nil, glyphs: GlyphLevel? = nil) {
       self.colours = colours
       self.glyphs = glyphs
     }
   }
+
   package var colours: Colours
   package var glyphs: GlyphLevel
 
@@ -21,26 +25,28 @@ package struct Capabilities: Hashable, Sendable {
     self.glyphs = glyphs
   }
 
-  /// Chooses by the environment and by terminfo.
+  /// Detects the capabilities from the environment and terminfo. Honors `NO_COLOR`.
   ///
-  /// - Parameter terminalColours: the number of colours in terminfo; 0 when there are none.
-  package init(environment: [String: String], terminalColours: Int, overrides: Overrides = Overrides()) {
-    let possible: Colours =
-      switch terminalColours {
+  /// - Parameter terminfoColorCount: The number of colors that terminfo reports, or 0 for none.
+  package init(
+    environment: [String: String], terminalColours colorCount: Int, overrides: Overrides = Overrides()
+  ) {
+    let supported: Colours =
+      switch colorCount {
       case ..<8: .none
-      case 256, 0x1000000: .palette256  // 0x1000000 means RGB values, which include the palette
+      case 256, 0x1000000: .palette256  // 24-bit color can display the whole palette
       default: .eight
       }
-    let unwanted = environment["NO_COLOR"].map { !$0.isEmpty } ?? false
-    colours = min(possible, overrides.colours ?? (unwanted ? .none : possible))
-    let plainest = TerminalKind(environment: environment).isOld || !Capabilities.mayUseUnicode(environment)
-    glyphs = overrides.glyphs ?? (plainest ? .ascii : .braille)
+    let prefersNoColor = !environment["NO_COLOR", default: ""].isEmpty
+    colours = min(supported, overrides.colours ?? (prefersNoColor ? .none : supported))
+    let needsASCII = TerminalKind(environment: environment).isOld || !Capabilities.mayUseUnicode(environment)
+    glyphs = overrides.glyphs ?? (needsASCII ? .ascii : .braille)
   }
 
-  /// Whether UTF-8 is possible: the locale names it, or there is no locale and `C.UTF-8` can be tried.
+  /// Whether the locale is UTF-8, or is unset, in which case we can try `C.UTF-8`.
   private static func mayUseUnicode(_ environment: [String: String]) -> Bool {
-    let settings = ["LC_ALL", "LC_CTYPE", "LANG"].compactMap { environment[$0] }
-    guard let locale = settings.first(where: { !$0.isEmpty })?.lowercased() else { return true }
+    let locales = ["LC_ALL", "LC_CTYPE", "LANG"].compactMap { environment[$0] }
+    guard let locale = locales.first(where: { !$0.isEmpty })?.lowercased() else { return true }
     return locale.hasSuffix("utf-8") || locale.hasSuffix("utf8") || locale.contains("utf-8@")
   }
 }

@@ -1,71 +1,81 @@
-/// A cell position; (0, 0) is the top left.
+/// The position of a cell. (0, 0) is the top left corner.
 package struct Point: Hashable, Sendable {
   package var x: Int
   package var y: Int
+
   package init(_ x: Int, _ y: Int) {
     self.x = x
     self.y = y
   }
 }
 
-/// A size in cells, never negative.
+/// A size in cells. Negative dimensions are clamped to zero.
 package struct Size: Hashable, Sendable {
   package var width: Int
   package var height: Int
+
   package init(_ width: Int, _ height: Int) {
     self.width = max(0, width)
     self.height = max(0, height)
   }
 }
 
-/// A rectangle of cells. Its sides are never negative, so that the layout of a tiny window cannot crash.
+/// A rectangle of cells. Negative dimensions are clamped to zero, so laying out a tiny window can't crash.
 package struct Rect: Hashable, Sendable {
   package let x: Int
   package let y: Int
   package let width: Int
   package let height: Int
+
   package init(x: Int, y: Int, width: Int, height: Int) {
     self.x = x
     self.y = y
     self.width = max(0, width)
     self.height = max(0, height)
   }
+
   package init(_ size: Size) { self.init(x: 0, y: 0, width: size.width, height: size.height) }
+  /// The column just past the right edge.
   package var maxX: Int { x + width }
+  /// The row just past the bottom edge.
   package var maxY: Int { y + height }
   package var isEmpty: Bool { width == 0 || height == 0 }
+
   package func contains(_ point: Point) -> Bool {
     point.x >= x && point.x < maxX && point.y >= y && point.y < maxY
   }
+
   package func inset(by margin: Int) -> Rect {
     Rect(x: x + margin, y: y + margin, width: width - 2 * margin, height: height - 2 * margin)
   }
+
   package func intersection(_ other: Rect) -> Rect {
     let left = max(x, other.x)
     let top = max(y, other.y)
     return Rect(x: left, y: top, width: min(maxX, other.maxX) - left, height: min(maxY, other.maxY) - top)
   }
-  /// Splits the rectangle below its top `rows`. Returns the top part and the rest.
-  package func split(top rows: Int) -> (Rect, Rect) {
-    let cut = min(max(0, rows), height)
-    return (
-      Rect(x: x, y: y, width: width, height: cut),
-      Rect(x: x, y: y + cut, width: width, height: height - cut)
-    )
-  }
-  /// Splits the rectangle after its left `columns`. Returns the left part and the rest.
-  package func split(left columns: Int) -> (Rect, Rect) {
-    let cut = min(max(0, columns), width)
-    return (
-      Rect(x: x, y: y, width: cut, height: height),
-      Rect(x: x + cut, y: y, width: width - cut, height: height)
-    )
-  }
-}
 
-extension Rect {
-  /// Cuts `rows` off the bottom: (what is left above, the bottom).
+  /// Splits off the top `rows`, and returns (top, remainder).
+  package func split(top rows: Int) -> (Rect, Rect) {
+    let topHeight = min(max(0, rows), height)
+    return (
+      Rect(x: x, y: y, width: width, height: topHeight),
+      Rect(x: x, y: y + topHeight, width: width, height: height - topHeight)
+    )
+  }
+
+  /// Splits off the leftmost `columns`, and returns (left, remainder).
+  package func split(left columns: Int) -> (Rect, Rect) {
+    let leftWidth = min(max(0, columns), width)
+    return (
+      Rect(x: x, y: y, width: leftWidth, height: height),
+      Rect(x: x + leftWidth, y: y, width: width - leftWidth, height: height)
+    )
+  }
+
+  /// Splits off the bottom `rows`, and returns (remainder, bottom).
   package func split(bottom rows: Int) -> (Rect, Rect) { split(top: height - min(max(0, rows), height)) }
-  /// Cuts `columns` off the right: (what is left beside it, the right).
+
+  /// Splits off the rightmost `columns`, and returns (remainder, right).
   package func split(right columns: Int) -> (Rect, Rect) { split(left: width - min(max(0, columns), width)) }
 }

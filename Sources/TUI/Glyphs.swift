@@ -1,4 +1,5 @@
-/// The characters that the terminal's font is expected to have.
+/// Which characters the terminal's font is assumed to have: Unicode including braille, Unicode without
+/// braille or rounded corners, or only ASCII.
 package enum GlyphLevel: String, Hashable, CaseIterable, Sendable {
   case braille, plain, ascii
 }
@@ -6,24 +7,31 @@ package enum GlyphLevel: String, Hashable, CaseIterable, Sendable {
 /// The symbols that the program draws, named by their meaning.
 package enum Glyph: Hashable, CaseIterable, Sendable {
   case arrowLeft, arrowRight, arrowUp, arrowDown
-  /// An arrow in a text, as in `n1 → n2`.
+  /// An arrow within text, as in `n1 → n2`.
   case to
-  /// A message in flight. `heartbeat` is for messages that are too frequent to have a label.
-  case message, heartbeat
+  /// An in-flight message.
+  case message
+  /// An in-flight message of a kind that is too frequent to label.
+  case heartbeat
+  /// A message that was dropped.
   case lost
-  /// The line between the sides of a network partition.
+  /// The boundary between the sides of a network partition.
   case wall
-  /// `partialCut`: a link that stops some kinds of messages. `clog`: a link that holds back all messages, or
-  /// a message that waits there.
-  case partialCut, clog
-  /// A step of a lesson that is done, or still open.
-  case done, open
+  /// A link that drops only some kinds of messages.
+  case partialCut
+  /// A link that is holding back all messages, or a message stuck on one.
+  case clog
+  /// A lesson step that has been completed.
+  case done
+  /// A lesson step that hasn't been completed yet.
+  case open
   case ellipsis, playhead, selection, held, cursor, separator
 
+  /// The character that represents this glyph at `level`.
   package func at(_ level: GlyphLevel) -> Unicode.Scalar { level == .ascii ? table.ascii : table.unicode }
 
-  /// The fonts DejaVu, Hack, JetBrains Mono, Fira and Noto all have these characters. They have no
-  /// common check mark.
+  /// DejaVu, Hack, JetBrains Mono, Fira and Noto have all of these characters. There's no check mark, because
+  /// they don't have one in common.
   private var table: (unicode: Unicode.Scalar, ascii: Unicode.Scalar) {
     switch self {
     case .arrowLeft: ("◄", "<")
@@ -48,13 +56,13 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
     }
   }
 
-  /// The bars of a one-row chart, from the lowest to the highest.
+  /// The eight bars of a sparkline, from shortest to tallest.
   package static func steps(_ level: GlyphLevel) -> [Unicode.Scalar] {
     Array((level == .ascii ? "_.-:=+*#" : "▁▂▃▄▅▆▇█").unicodeScalars)
   }
 }
 
-/// The line style of a box. It shows the kind of the box even without colour.
+/// The line style of a box, which conveys its meaning even without color.
 package enum BorderKind: Hashable, CaseIterable, Sendable {
   /// A panel, or a node that is up.
   case rounded
@@ -64,7 +72,7 @@ package enum BorderKind: Hashable, CaseIterable, Sendable {
   case dashed
 }
 
-/// The six characters of a border.
+/// The six characters used to draw a border.
 package struct Border: Hashable, Sendable {
   package let topLeft: Unicode.Scalar
   package let topRight: Unicode.Scalar
@@ -74,11 +82,12 @@ package struct Border: Hashable, Sendable {
   package let vertical: Unicode.Scalar
 
   package init(_ kind: BorderKind, _ level: GlyphLevel) {
-    (topLeft, topRight, bottomLeft, bottomRight, horizontal, vertical) =
+    typealias Scalar = Unicode.Scalar
+    let scalars: (Scalar, Scalar, Scalar, Scalar, Scalar, Scalar) =
       switch (kind, level) {
       case (.rounded, .braille): ("╭", "╮", "╰", "╯", "─", "│")
       case (.dashed, .braille): ("╭", "╮", "╰", "╯", "╌", "╎")
-      // Liberation and Noto Mono have no round corners.
+      // Liberation and Noto Mono have no rounded corners.
       case (.rounded, .plain): ("┌", "┐", "└", "┘", "─", "│")
       case (.dashed, .plain): ("┌", "┐", "└", "┘", "╌", "╎")
       case (.heavy, .braille), (.heavy, .plain): ("┏", "┓", "┗", "┛", "━", "┃")
@@ -86,5 +95,11 @@ package struct Border: Hashable, Sendable {
       case (.heavy, .ascii): ("#", "#", "#", "#", "=", "#")
       case (.dashed, .ascii): ("+", "+", "+", "+", ".", ":")
       }
+    topLeft = scalars.0
+    topRight = scalars.1
+    bottomLeft = scalars.2
+    bottomRight = scalars.3
+    horizontal = scalars.4
+    vertical = scalars.5
   }
 }

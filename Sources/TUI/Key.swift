@@ -1,7 +1,7 @@
-/// An input event: a key, pasted text, a mouse action, a new window size, or a signal.
+/// An input event: a key press, a paste, a mouse action, a window resize, or a termination signal.
 package enum Key: Hashable, Sendable {
   case character(Unicode.Scalar)
-  /// Ctrl with a lower-case letter or a symbol. Tab, Enter and Backspace have their own cases, although
+  /// Ctrl plus a lowercase letter or a symbol. Tab, Enter and Backspace have their own cases, even though
   /// terminals send them as control characters.
   case control(Unicode.Scalar)
   case up, down, left, right
@@ -10,21 +10,23 @@ package enum Key: Hashable, Sendable {
   /// F1 to F12.
   case f(Int)
   case mouse(Mouse)
-  /// Text from the clipboard. Nothing in it is a key.
+  /// Pasted text, which is never interpreted as key presses.
   case paste(String)
   case resize(Size)
-  /// This signal asked the process to end. Save, restore the terminal, then end the process by
-  /// the same signal.
+  /// The process received this termination signal. Save any state, restore the terminal, and then re-raise
+  /// it.
   case terminated(Int32)
 }
 
 extension Key {
-  /// The value of a digit; nil for every other key.
+  /// The numeric value of a digit key, or nil for any other key.
   package var digit: Int? {
     guard case .character(let scalar) = self, ("0"..."9").contains(scalar) else { return nil }
-    return Int(scalar.value) - 48
+    return Int(scalar.value) - Int(UInt8(ascii: "0"))
   }
-  /// The key for a scalar that the terminal has sent: a character, or a key that sends a control character.
+
+  /// Creates the key for a scalar read from the terminal, mapping control characters to the keys that send
+  /// them.
   package init(typed scalar: Unicode.Scalar) {
     switch scalar.value {
     case 8, 127: self = .backspace
@@ -40,9 +42,8 @@ extension Key {
 }
 
 extension Key: CustomStringConvertible {
-  /// The names of keys in their text form. `description` writes the first name, and `init(_:)`
-  /// reads all of them.
-  private static let names: [(Key, [String])] = [
+  /// The names of the special keys. `description` uses the first name, and `init(_:)` accepts any of them.
+  private static let names: [(key: Key, names: [String])] = [
     (.character(" "), ["space"]), (.up, ["up"]), (.down, ["down"]), (.left, ["left"]), (.right, ["right"]),
     (.home, ["home"]), (.end, ["end"]), (.pageUp, ["pgup", "pageup"]), (.pageDown, ["pgdn", "pagedown"]),
     (.enter, ["enter", "return"]), (.escape, ["esc", "escape"]), (.tab, ["tab"]),
@@ -52,7 +53,7 @@ extension Key: CustomStringConvertible {
   /// The text form, which `init(_:)` parses: `c`, `?`, `space`, `ctrl-r`, `pgdn`, `f1`, `click-10-5`,
   /// `paste-TEXT`, `resize-80x24`.
   package var description: String {
-    if let named = Key.names.first(where: { $0.0 == self }) { return named.1[0] }
+    if let entry = Key.names.first(where: { $0.key == self }) { return entry.names[0] }
     return switch self {
     case .character(let scalar): String(Character(scalar))
     case .control(let scalar): "ctrl-" + String(Character(scalar))
@@ -61,12 +62,12 @@ extension Key: CustomStringConvertible {
     case .paste(let text): "paste-" + text
     case .resize(let size): "resize-\(size.width)x\(size.height)"
     case .terminated(let signal): "signal-\(signal)"
-    default: "key"  // never used: all other cases have a name above, and a test checks that
+    default: "key"  // unreachable: every other case is in `names`, which a test verifies
     }
   }
 
-  /// Parses the text form of a key; nil when it names no key. Upper and lower case differ only for
-  /// single characters.
+  /// Parses a key's text form, or returns nil if it isn't valid. Names are case-insensitive, but single
+  /// characters aren't.
   package init?(_ text: String) {
     let scalars = text.unicodeScalars
     if scalars.count == 1, let scalar = scalars.first {
@@ -77,12 +78,12 @@ extension Key: CustomStringConvertible {
       return
     }
     if text.hasPrefix("paste-") {
-      self = .paste(String(text.dropFirst(6)))
+      self = .paste(String(text.dropFirst("paste-".count)))
       return
     }
     let name = text.lowercased()
-    if let named = Key.names.first(where: { $0.1.contains(name) }) {
-      self = named.0
+    if let entry = Key.names.first(where: { $0.names.contains(name) }) {
+      self = entry.key
     } else if let key = Key.control(named: name) ?? Key.numbered(name) {
       self = key
     } else if let mouse = Mouse(name) {
@@ -94,32 +95,35 @@ extension Key: CustomStringConvertible {
 
   private static func control(named name: String) -> Key? {
     guard name.hasPrefix("ctrl-") else { return nil }
-    let scalars = name.dropFirst(5).unicodeScalars
+    let scalars = name.dropFirst("ctrl-".count).unicodeScalars
     guard scalars.count == 1, let scalar = scalars.first else { return nil }
-    // Ctrl-H, I, J, M and [ send the same bytes as Backspace, Tab, Enter and Escape, so they are
-    // not valid names.
-    let sent: Unicode.Scalar? =
+    // Ctrl-H, I, J, M and [ aren't valid, because they send the same bytes as Backspace, Tab, Enter and
+    // Escape.
+    let controlCharacter: Unicode.Scalar? =
       switch scalar.value {
       case 0x61...0x7A: Unicode.Scalar(scalar.value - 0x60)
       case 0x40, 0x5C...0x5F: Unicode.Scalar(scalar.value - 0x40)
       default: nil
       }
-    guard let sent, case let key = Key(typed: sent), case .control = key else { return nil }
+    guard let controlCharacter else { return nil }
+    let key = Key(typed: controlCharacter)
+    guard case .control = key else { return nil }
     return key
   }
 
+  /// Parses the names that contain numbers: `f1`, `signal-15` and `resize-80x24`.
   private static func numbered(_ name: String) -> Key? {
     if name.hasPrefix("f"), let number = Int(name.dropFirst()), (1...12).contains(number) {
       return .f(number)
     }
-    if name.hasPrefix("signal-"), let number = Int32(name.dropFirst(7)), number > 0 {
+    if name.hasPrefix("signal-"), let number = Int32(name.dropFirst("signal-".count)), number > 0 {
       return .terminated(number)
     }
     guard name.hasPrefix("resize-") else { return nil }
-    let sides = name.dropFirst(7).split(separator: "x", omittingEmptySubsequences: false).map { Int($0) }
-    guard sides.count == 2, let width = sides[0], let height = sides[1], width >= 0, height >= 0 else {
-      return nil
-    }
+    let dimensions = name.dropFirst("resize-".count).split(separator: "x", omittingEmptySubsequences: false)
+    guard dimensions.count == 2, let width = Int(dimensions[0]), let height = Int(dimensions[1]),
+      width >= 0, height >= 0
+    else { return nil }
     return .resize(Size(width, height))
   }
 }

@@ -1,13 +1,14 @@
-/// Finds the key that is meant on a keyboard whose layout is not Latin.
+/// Translates input from non-Latin keyboard layouts, so that shortcuts work without switching layouts.
 ///
-/// Russian, Ukrainian and Greek letters stand for the Latin letter on the same key, as `с` stands for `c`.
-/// Full-width letters, which come from East Asian input methods, stand for the usual ones.
+/// A Russian, Ukrainian or Greek letter maps to the Latin letter on the same physical key, so Cyrillic `с`
+/// becomes `c`. Full-width characters from East Asian input methods map to their ASCII equivalents.
 package struct Keyboard: Hashable, Sendable {
-  /// Whether the last letter was Greek. Such a layout has `;` on the key of `q`.
+  /// Whether the last letter typed was Greek. The Greek layout has `;` where a US keyboard has `q`.
   private var isGreek = false
+
   package init() {}
 
-  /// Returns the key as it is on a Latin keyboard; nil for a letter of a layout that is not known here.
+  /// Returns the equivalent key on a US keyboard, or nil for a letter from an unsupported layout.
   package mutating func latin(_ key: Key) -> Key? {
     guard case .character(let scalar) = key else { return key }
     if scalar == ";", isGreek { return .character("q") }
@@ -24,16 +25,20 @@ package struct Keyboard: Hashable, Sendable {
   }
 
   private static let keys: [Unicode.Scalar: Unicode.Scalar] = {
-    var keys: [Unicode.Scalar: Unicode.Scalar] = [:]
-    for (typed, latin) in layouts {
-      for (typed, latin) in zip(typed.unicodeScalars, latin.unicodeScalars) { keys[typed] = latin }
+    var table: [Unicode.Scalar: Unicode.Scalar] = [:]
+    for layout in layouts {
+      for (typed, latin) in zip(layout.typed.unicodeScalars, layout.latin.unicodeScalars) {
+        table[typed] = latin
+      }
     }
-    // The full-width forms of all printable ASCII characters are in the same order.
-    for code in UInt32(0x21)...0x7E { keys[Unicode.Scalar(0xFEE0 + code) ?? " "] = Unicode.Scalar(code) }
-    return keys
+    // The full-width forms are at a fixed offset from printable ASCII.
+    for code in UInt32(0x21)...0x7E {
+      table[Unicode.Scalar(0xFEE0 + code) ?? " "] = Unicode.Scalar(code)
+    }
+    return table
   }()
 
-  /// The characters of a layout, and those of a US keyboard on the same keys.
+  /// Each layout's characters, paired with the US characters on the same keys.
   private static let layouts: [(typed: String, latin: String)] = [
     ("йцукенгшщзхъфывапролджэячсмитьбюё", "qwertyuiop[]asdfghjkl;'zxcvbnm,.`"),
     ("ЙЦУКЕНГШЩЗХЪФЫВАПРОЛДЖЭЯЧСМИТЬБЮЁ", "QWERTYUIOP{}ASDFGHJKL:\"ZXCVBNM<>~"),

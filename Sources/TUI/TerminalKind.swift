@@ -1,4 +1,4 @@
-/// The features of a terminal that terminfo does not describe, guessed from its name (`TERM`).
+/// Terminal features that terminfo doesn't describe, inferred from `TERM` and `TERM_PROGRAM`.
 package struct TerminalKind: Hashable, Sendable {
   private let name: String
   private let isAppleTerminal: Bool
@@ -8,26 +8,28 @@ package struct TerminalKind: Hashable, Sendable {
     isAppleTerminal = environment["TERM_PROGRAM"] == "Apple_Terminal"
   }
 
-  /// Whether its font has little more than ASCII, like the Linux console and old hardware terminals.
+  /// Whether this is the Linux console or a hardware terminal, whose fonts have little beyond ASCII.
   package var isOld: Bool {
     if name.hasPrefix("vt") { return name.dropFirst(2).first?.isNumber ?? false }
     return ["linux", "ansi", "sun"].contains { name.hasPrefix($0) }
   }
-  /// Whether it behaves like xterm where terminfo says nothing. Such a terminal accepts private modes,
-  /// answers or ignores queries, and lets a program set the clipboard (OSC 52) if the user allows it.
+
+  /// Whether it follows xterm's conventions: it accepts private modes, responds to queries or ignores them,
+  /// and lets programs set the clipboard (OSC 52) if the user allows it.
   package var isLikeXterm: Bool {
     !isOld && !["dumb", "cons", "wsvt", "pcansi", "mach", "hurd"].contains { name.hasPrefix($0) }
   }
-  /// Whether it answers queries for the state of a mode (DECRQM). Apple's terminal would print the query.
+
+  /// Whether it's safe to query the state of a mode (DECRQM). Apple's Terminal would print the query.
   package var answersModes: Bool { isLikeXterm && !isAppleTerminal && !isMultiplexer }
-  /// Whether it is a multiplexer, which stands between the program and the real terminal and draws
-  /// at its own pace.
+  /// Whether this is tmux or screen, which sit in front of the real terminal and redraw on their own
+  /// schedule.
   package var isMultiplexer: Bool { name.hasPrefix("tmux") || name.hasPrefix("screen") }
 
-  /// Whether it reports the mouse.
+  /// Whether it supports mouse reporting.
   ///
-  /// - Parameter isDescribed: whether terminfo has the prefix of mouse reports (`kmous`).
-  package func hasMouse(isDescribed: Bool) -> Bool {
-    isLikeXterm && (isDescribed || isMultiplexer || name.hasPrefix("xterm"))
+  /// - Parameter inTerminfo: Whether the terminfo entry defines the mouse report prefix, `kmous`.
+  package func hasMouse(isDescribed isInTerminfo: Bool) -> Bool {
+    isLikeXterm && (isInTerminfo || isMultiplexer || name.hasPrefix("xterm"))
   }
 }

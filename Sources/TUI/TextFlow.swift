@@ -1,16 +1,15 @@
-/// Texts measured in cells of a canvas.
 extension String {
-  /// The number of cells that the text takes on a canvas: one for each scalar.
+  /// The number of cells that the string occupies on a canvas, which is one per scalar.
   package var columns: Int {
-    // Each scalar has exactly one UTF-8 byte that is not a continuation byte. Counting these
-    // needs no decoding.
+    // Every scalar has exactly one UTF-8 byte that isn't a continuation byte, so we can count without
+    // decoding.
     let count = utf8.withContiguousStorageIfAvailable { bytes in
       bytes.reduce(0) { $1 & 0xC0 != 0x80 ? $0 + 1 : $0 }
     }
     return count ?? unicodeScalars.count
   }
 
-  /// The text, shortened to at most `width` columns. A shortened text ends in `ellipsis`.
+  /// Truncates the string to `width` columns, ending with `ellipsis` if anything was removed.
   package func fitted(to width: Int, ellipsis: Unicode.Scalar = "…") -> String {
     if columns <= width { return self }
     guard width > 0 else { return "" }
@@ -19,52 +18,59 @@ extension String {
     return String(scalars)
   }
 
-  /// The text with spaces added at its end, up to `width` columns.
+  /// Pads the string with trailing spaces to `width` columns.
   package func padded(to width: Int) -> String {
     self + String(repeating: " ", count: max(0, width - columns))
   }
 }
 
-/// A text with `**strong**` words, `` `code` `` and `<kbd>keys</kbd>`, wrapped into lines of a given width.
+/// Word-wrapped text, with support for `**strong**`, `` `code` `` and `<kbd>key</kbd>` markup.
 package struct TextFlow: Hashable, Sendable {
+  /// The markup that applies to a span of text.
   package enum Emphasis: Hashable, Sendable { case none, strong, code, key }
 
-  /// A part of a line that has one emphasis.
+  /// A span of text with a single emphasis.
   package struct Run: Hashable, Sendable {
     package var text: String
     package var emphasis: Emphasis
+
     package init(_ text: String, _ emphasis: Emphasis = .none) {
       self.text = text
       self.emphasis = emphasis
     }
   }
 
+  /// One line of wrapped text.
   package struct Line: Hashable, Sendable {
     package var runs: [Run] = []
     package var text: String { runs.map(\.text).joined() }
     package var columns: Int { runs.reduce(0) { $0 + $1.text.columns } }
 
-    /// Writes the line and returns the column after it.
+    /// Draws the line, and returns the column just past its end.
     @discardableResult
     package func draw(
       on canvas: inout Canvas, at point: Point, style: (Emphasis) -> Style
     ) -> Int {
       var x = point.x
-      for run in runs { x = canvas.write(run.text, at: Point(x, point.y), style: style(run.emphasis)) }
+      for run in runs {
+        x = canvas.write(run.text, at: Point(x, point.y), style: style(run.emphasis))
+      }
       return x
     }
   }
 
   package let lines: [Line]
 
-  /// Wraps `text`. Each of its lines is a paragraph. The further lines of a paragraph start below its first
-  /// word, to the right of any leading spaces and list marker (`- `, `* `, `1. `).
+  /// Wraps `text` to `width` columns, treating each of its lines as a paragraph.
+  ///
+  /// Continuation lines get a hanging indent, so they line up after any leading spaces and list marker, such
+  /// as `-`, `*` or `1.`.
   package init(_ text: String, width: Int) {
     guard width > 0 else {
       lines = []
       return
     }
-    // Most texts are a few plain words that fit, and need no wrapping.
+    // Fast path: most text is a few plain words that already fit.
     if TextFlow.isPlain(text), text.columns <= width {
       lines = [Line(runs: [Run(text)])]
       return
@@ -74,6 +80,7 @@ package struct TextFlow: Hashable, Sendable {
     }
   }
 
+  /// A scalar and its emphasis.
   private struct Piece {
     var scalar: Unicode.Scalar
     var emphasis: Emphasis
@@ -81,68 +88,70 @@ package struct TextFlow: Hashable, Sendable {
 
   private static func lines(of paragraph: String, width: Int) -> [Line] {
     if isPlain(paragraph), paragraph.columns <= width { return [Line(runs: [Run(paragraph)])] }
-    let indent = hang(of: paragraph)
-    let room = indent < width ? indent : 0  // ignore an indent that leaves no room for words
+    let preferredIndent = hang(of: paragraph)
+    let indent = preferredIndent < width ? preferredIndent : 0  // drop an indent that leaves no room for text
     var result: [Line] = []
-    var current: [Piece] = []
+    var currentLine: [Piece] = []
     for (index, word) in words(pieces(of: paragraph)).enumerated() {
-      if index == 0, word.first?.scalar == " " {  // the paragraph's own indent
-        current = Array(word.prefix(width - 1))
+      if index == 0, word.first?.scalar == " " {  // the paragraph's leading spaces
+        currentLine = Array(word.prefix(width - 1))
         continue
       }
-      var rest = word[...]
-      let gap = current.contains { $0.scalar != " " } ? 1 : 0
-      if gap == 1, current.count + gap + rest.count > width {
-        result.append(line(current))
-        current = blanks(room)
-      } else if gap == 1 {
-        // The space between two key caps belongs to neither.
-        let next = rest.first?.emphasis ?? .none
-        let joint = current.last?.emphasis == next && next != .key ? next : .none
-        current.append(Piece(scalar: " ", emphasis: joint))
+      var remainder = word[...]
+      let needsSpace = currentLine.contains { $0.scalar != " " }
+      if needsSpace, currentLine.count + 1 + remainder.count > width {
+        result.append(line(currentLine))
+        currentLine = blanks(indent)
+      } else if needsSpace {
+        // A space inherits the emphasis that its neighbors share, except between two key caps.
+        let nextEmphasis = remainder.first?.emphasis ?? .none
+        let spaceEmphasis =
+          currentLine.last?.emphasis == nextEmphasis && nextEmphasis != .key ? nextEmphasis : .none
+        currentLine.append(Piece(scalar: " ", emphasis: spaceEmphasis))
       }
-      while current.count + rest.count > width {  // split a word that is wider than the panel
-        let cut = max(1, width - current.count)
-        result.append(line(current + rest.prefix(cut)))
-        rest = rest.dropFirst(cut)
-        current = blanks(room)
+      while currentLine.count + remainder.count > width {  // break a word that's too long for one line
+        let prefixLength = max(1, width - currentLine.count)
+        result.append(line(currentLine + remainder.prefix(prefixLength)))
+        remainder = remainder.dropFirst(prefixLength)
+        currentLine = blanks(indent)
       }
-      current += rest
+      currentLine += remainder
     }
-    result.append(line(current))
+    result.append(line(currentLine))
     return result
   }
 
-  /// Whether a text is one paragraph of plain words with single spaces between them.
+  /// Whether `text` is a single paragraph with no markup and no leading, trailing or repeated spaces.
   private static func isPlain(_ text: String) -> Bool {
-    var last = UInt8(ascii: " ")
+    var previous = UInt8(ascii: " ")
     for byte in text.utf8 {
       switch byte {
       case UInt8(ascii: "*"), UInt8(ascii: "`"), UInt8(ascii: "<"), UInt8(ascii: "\n"): return false
-      case UInt8(ascii: " ") where last == byte: return false
-      default: last = byte
+      case UInt8(ascii: " ") where previous == byte: return false
+      default: previous = byte
       }
     }
-    return last != UInt8(ascii: " ")
+    return previous != UInt8(ascii: " ")
   }
 
   private static func blanks(_ count: Int) -> [Piece] {
     Array(repeating: Piece(scalar: " ", emphasis: .none), count: count)
   }
 
-  private static func line(_ pieces: [Piece]) -> Line {
+  /// Groups consecutive scalars with the same emphasis into runs.
+  private static func line(_ scalars: [Piece]) -> Line {
     var line = Line()
-    for piece in pieces {
-      if line.runs.last?.emphasis == piece.emphasis {
-        line.runs[line.runs.count - 1].text.unicodeScalars.append(piece.scalar)
+    for element in scalars {
+      if line.runs.last?.emphasis == element.emphasis {
+        line.runs[line.runs.count - 1].text.unicodeScalars.append(element.scalar)
       } else {
-        line.runs.append(Run(String(Character(piece.scalar)), piece.emphasis))
+        line.runs.append(Run(String(Character(element.scalar)), element.emphasis))
       }
     }
     return line
   }
 
-  /// The column where the words of a paragraph start: after leading spaces and a list marker.
+  /// The column where a paragraph's text starts, after any leading spaces and list marker.
   private static func hang(of paragraph: String) -> Int {
     let scalars = Array(paragraph.unicodeScalars)
     let start = scalars.prefix { $0 == " " }.count
@@ -154,37 +163,46 @@ package struct TextFlow: Hashable, Sendable {
       guard end > start, end < scalars.count, ".)".unicodeScalars.contains(scalars[end]) else { return start }
       end += 1
     }
-    let gap = scalars[end...].prefix { $0 == " " }.count
-    return gap > 0 ? end + 1 : start
+    let isFollowedBySpace = scalars[end...].first == " "
+    return isFollowedBySpace ? end + 1 : start
   }
 
-  /// The scalars with their emphasis, but without its markers. A marker that is never closed is plain text.
+  /// Strips the markup, and returns each remaining scalar with its emphasis. An unclosed marker is literal
+  /// text.
   private static func pieces(of text: String) -> [Piece] {
     let scalars = Array(text.unicodeScalars)
     var result: [Piece] = []
     var index = 0
-    var strong = false
-    var code = false
-    var key = false
-    func marks(_ mark: String, at index: Int) -> Bool { scalars[index...].starts(with: mark.unicodeScalars) }
-    func closes(_ mark: String, after index: Int) -> Bool {
-      index < scalars.count && (index..<scalars.count).contains { marks(mark, at: $0) }
+    var inStrong = false
+    var inCode = false
+    var inKey = false
+    func hasMarker(_ marker: String, at index: Int) -> Bool {
+      scalars[index...].starts(with: marker.unicodeScalars)
+    }
+    func isClosed(by marker: String, after index: Int) -> Bool {
+      index < scalars.count && (index..<scalars.count).contains { hasMarker(marker, at: $0) }
     }
     while index < scalars.count {
-      if marks("`", at: index), code || closes("`", after: index + 1) {
-        code.toggle()
+      if hasMarker("`", at: index), inCode || isClosed(by: "`", after: index + 1) {
+        inCode.toggle()
         index += 1
-      } else if !code, marks("**", at: index), strong || closes("**", after: index + 2) {
-        strong.toggle()
+      } else if !inCode, hasMarker("**", at: index), inStrong || isClosed(by: "**", after: index + 2) {
+        inStrong.toggle()
         index += 2
-      } else if !code, !key, marks("<kbd>", at: index), closes("</kbd>", after: index) {
-        key = true
+      } else if !inCode, !inKey, hasMarker("<kbd>", at: index), isClosed(by: "</kbd>", after: index) {
+        inKey = true
         index += "<kbd>".count
-      } else if key, marks("</kbd>", at: index) {
-        key = false
+      } else if inKey, hasMarker("</kbd>", at: index) {
+        inKey = false
         index += "</kbd>".count
       } else {
-        let emphasis: Emphasis = key ? .key : code ? .code : strong ? .strong : .none
+        let emphasis: Emphasis =
+          switch (inKey, inCode, inStrong) {
+          case (true, _, _): .key
+          case (_, true, _): .code
+          case (_, _, true): .strong
+          default: .none
+          }
         result.append(Piece(scalar: scalars[index], emphasis: emphasis))
         index += 1
       }
@@ -192,24 +210,24 @@ package struct TextFlow: Hashable, Sendable {
     return result
   }
 
-  /// Splits the text at spaces, except in code. If the text begins with spaces, these are the first element.
-  private static func words(_ pieces: [Piece]) -> [[Piece]] {
-    let indent = pieces.prefix { $0.scalar == " " }
+  /// Splits at spaces, except inside code spans. Any leading spaces are returned as the first element.
+  private static func words(_ scalars: [Piece]) -> [[Piece]] {
+    let indent = scalars.prefix { $0.scalar == " " }
     var result = indent.isEmpty ? [] : [Array(indent)]
     var word: [Piece] = []
-    for piece in pieces.dropFirst(indent.count) {
-      if piece.scalar == " ", piece.emphasis != .code {
+    for element in scalars.dropFirst(indent.count) {
+      if element.scalar == " ", element.emphasis != .code {
         if !word.isEmpty { result.append(word) }
         word = []
       } else {
-        word.append(piece)
+        word.append(element)
       }
     }
     if !word.isEmpty { result.append(word) }
     return joined(result)
   }
 
-  /// Joins a number and its unit into one word, so that no line break separates them.
+  /// Joins each number with its unit, as in `300 ms`, so that a line break can't separate them.
   private static func joined(_ words: [[Piece]]) -> [[Piece]] {
     var result: [[Piece]] = []
     for word in words {
@@ -217,11 +235,12 @@ package struct TextFlow: Hashable, Sendable {
         result.append(word)
         continue
       }
-      let joint = last.emphasis == word.first?.emphasis ? last.emphasis : .none
-      result[result.count - 1] += [Piece(scalar: " ", emphasis: joint)] + word
+      let spaceEmphasis = last.emphasis == word.first?.emphasis ? last.emphasis : .none
+      result[result.count - 1] += [Piece(scalar: " ", emphasis: spaceEmphasis)] + word
     }
     return result
   }
+
   private static func isUnit(_ word: [Piece]) -> Bool {
     var text = String.UnicodeScalarView(word.map(\.scalar))
     while let last = text.last, ".,;:?!)".unicodeScalars.contains(last) { text.removeLast() }

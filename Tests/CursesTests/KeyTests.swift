@@ -2,8 +2,9 @@ import TUI
 import TestSupport
 import Testing
 
+/// Decoding key presses from the bytes that terminals send.
 @Suite(.timeLimit(.minutes(10))) struct KeyTests {
-  static let typed: [(String, String)] = [
+  static let typed: [(bytes: String, name: String)] = [
     ("x", "x"), ("G", "G"), ("?", "?"), (" ", "space"), ("é", "é"), ("→", "→"),
     ("\r", "enter"), ("\t", "tab"), ("\u{7F}", "backspace"), ("\u{3}", "ctrl-c"), ("\u{12}", "ctrl-r"),
     ("\u{6}", "ctrl-f"),
@@ -15,7 +16,7 @@ import Testing
   ]
 
   @Test(arguments: ["xterm-256color", "screen-256color", "vt220", "linux"])
-  func `every key arrives by its name`(_ terminal: String) throws {
+  func `every key is decoded correctly`(_ terminal: String) throws {
     let probe = try startProbe(["TERM": terminal])
     for (bytes, name) in Self.typed {
       probe.send(bytes)
@@ -28,7 +29,7 @@ import Testing
   }
 
   @Test(arguments: ["xterm-256color", "screen-256color", "vt100", "linux"])
-  func `the number pad types what is printed on its keys`(_ terminal: String) throws {
+  func `the numeric keypad types the characters on its keys`(_ terminal: String) throws {
     let probe = try startProbe(["TERM": terminal])
     let names = "0123456789*+,-./=".map(String.init) + ["enter"]
     for (final, name) in zip("pqrstuvwxyjklmnoXM", names) {
@@ -42,18 +43,18 @@ import Testing
     "\u{1B}[25;80R",
     "\u{1B}]11;rgb:0000/0000/0000\u{7}", "\u{1B}P1$r0m\u{1B}\\", "\u{1B}[I", "\u{1B}[97;5u", "\u{1B}\u{1B}[A",
   ])
-  func `a sequence that means nothing here runs no command`(_ bytes: String) throws {
+  func `an unrecognized escape sequence produces no key presses`(_ bytes: String) throws {
     let probe = try startProbe()
     probe.send(bytes)
     try probe.settle()
     probe.send("-")
     try probe.wait(forText: "key - ")
-    // An escape before a key is Esc, and then the key.
-    let keys = bytes.hasPrefix("\u{1B}\u{1B}") ? 3 : 1
-    #expect(probe.screen.row(1).contains(" \(keys) keys"), "\(probe.shown)")
+    // A doubled ESC counts as the Escape key, followed by the key that the sequence encodes.
+    let keyCount = bytes.hasPrefix("\u{1B}\u{1B}") ? 3 : 1
+    #expect(probe.screen.row(1).contains(" \(keyCount) keys"), "\(probe.shown)")
   }
 
-  @Test func `bytes that are no character are ignored`() throws {
+  @Test func `invalid UTF-8 is ignored`() throws {
     let probe = try startProbe()
     for bytes: [UInt8] in [[0xFF], [0xC3], [0xE2, 0x82]] {
       probe.send(bytes + [0x2D])
@@ -63,7 +64,7 @@ import Testing
     }
   }
 
-  @Test func `in a locale without UTF-8, other bytes are no keys and stop nothing`() throws {
+  @Test func `non-ASCII bytes don't block input in the C locale`() throws {
     let probe = try startProbe(["LC_ALL": "C"])
     probe.send("é")
     try probe.settle()

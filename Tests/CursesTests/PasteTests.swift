@@ -2,7 +2,7 @@ import TUI
 import TestSupport
 import Testing
 
-/// Pasted text, which the terminal marks at its beginning and end.
+/// Bracketed paste, in which the terminal marks where pasted text starts and ends.
 @Suite(.timeLimit(.minutes(10))) struct PasteTests {
   static let begins = "\u{1B}[200~"
   static let ends = "\u{1B}[201~"
@@ -18,9 +18,9 @@ import Testing
     ("question", "question"), ("é → ü", "é → ü"), ("\u{1B}[Ax", "[Ax"), ("\u{1B}[201x", "[201x"),
     ("\u{1B}OAq", "q"),
   ])
-  func `what is between the marks is one text and no key`(_ sent: String, _ text: String) throws {
+  func `bracketed text arrives as one paste, not as key presses`(_ input: String, _ text: String) throws {
     let probe = try startedProbe()
-    probe.send(Self.begins + sent + Self.ends)
+    probe.send(Self.begins + input + Self.ends)
     try probe.wait(forText: "key paste-\(text)")
     #expect(probe.screen.row(1).contains(" 1 keys"), "\(probe.shown)")
     probe.send("-")
@@ -28,24 +28,26 @@ import Testing
     #expect(probe.screen.row(1).contains(" 2 keys"), "\(probe.shown)")
   }
 
-  @Test func `text that comes slowly stays text, and its end in two pieces is its end`() throws {
+  @Test func `a slow paste with a split terminator is still one paste`() throws {
     let probe = try startedProbe()
-    for piece in [Self.begins + "one", "q", " two\u{1B}", "[201", "~"] {
-      probe.send(piece)
+    for chunk in [Self.begins + "one", "q", " two\u{1B}", "[201", "~"] {
+      probe.send(chunk)
       try probe.settle(seconds: 0.3)
     }
     try probe.wait(forText: "key paste-oneq two")
     #expect(probe.screen.row(1).contains(" 1 keys"), "\(probe.shown)")
   }
 
-  @Test func `a long text arrives whole`() throws {
+  @Test func `a long paste arrives as a single event`() throws {
     let probe = try startedProbe()
     let text = String(repeating: "quit\r", count: 20_000)
     probe.send(Self.begins + text + Self.ends + "-")
-    try probe.wait(for: "the key after it") { $0.row(1).contains("key - ") && $0.row(1).contains(" 2 keys") }
+    try probe.wait(for: "the key after the paste") {
+      $0.row(1).contains("key - ") && $0.row(1).contains(" 2 keys")
+    }
   }
 
-  @Test func `ctrl-c gives the keys back when the end of the text is lost`() throws {
+  @Test func `Ctrl-C recovers from a paste whose terminator was lost`() throws {
     let probe = try startedProbe()
     probe.send(Self.begins + "half")
     try probe.settle(seconds: 0.3)
@@ -55,8 +57,8 @@ import Testing
     try probe.wait(forText: "key - ")
   }
 
-  @Test(arguments: ["linux", "vt100"]) func `an old terminal is not asked to mark text`(_ name: String) throws
-  {
+  @Test(arguments: ["linux", "vt100"])
+  func `bracketed paste isn't enabled on legacy terminals`(_ name: String) throws {
     let probe = try startProbe(["TERM": name])
     try probe.wait(forText: "ready")
     #expect(!String(decoding: probe.received, as: UTF8.self).contains("2004"))

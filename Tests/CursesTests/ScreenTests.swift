@@ -2,7 +2,7 @@ import TUI
 import TestSupport
 import Testing
 
-/// The probe on a terminal, started and drawn.
+/// Starts `terminal-probe` on a pseudo-terminal and waits for its first frame.
 func startProbe(
   _ environment: [String: String] = [:], size: Size = Size(80, 24), arguments: [String] = []
 ) throws -> Pty {
@@ -11,7 +11,9 @@ func startProbe(
   return probe
 }
 
+/// Drawing frames on a range of terminal types.
 @Suite(.timeLimit(.minutes(10))) struct ScreenTests {
+  /// An environment, and the capabilities that should be detected in it.
   struct Case: CustomTestStringConvertible, Sendable {
     let environment: [String: String]
     let capabilities: Capabilities
@@ -36,7 +38,7 @@ func startProbe(
     Case(environment: ["LINES": "10", "COLUMNS": "20"], capabilities: Capabilities()),
   ]
 
-  @Test(arguments: cases) func `every cell arrives as it was drawn`(_ example: Case) throws {
+  @Test(arguments: cases) func `the terminal displays exactly what was drawn`(_ example: Case) throws {
     let probe = try startProbe(example.environment)
     probe.send("w")
     try probe.wait(forText: "turn 20")
@@ -49,7 +51,7 @@ func startProbe(
   }
 
   @Test(.enabled(if: isLinux, "needs ncurses 6.1"))
-  func `where colours are RGB values, they theme as those of the palette`() throws {
+  func `a direct-color terminal shows the same colors as the palette`() throws {
     let environment = try DirectColour.environment()
     let probe = try startProbe(environment)
     try probe.settle()
@@ -58,22 +60,22 @@ func startProbe(
     #expect(probe.screen.unknown == [])
   }
 
-  @Test func `nothing is coloured when NO_COLOR is set`() throws {
+  @Test func `NO_COLOR disables all color`() throws {
     let probe = try startProbe(["NO_COLOR": "1"])
     #expect(probe.screen.cells.allSatisfy { $0.style.foreground == -1 && $0.style.background == -1 })
   }
 
-  @Test func `a frame is one write, and nothing reaches the terminal beside frames`() throws {
+  @Test func `each frame is a single write, and nothing else is written`() throws {
     let probe = try startProbe()
     try probe.settle()
-    let before = probe.received.count
+    let initialByteCount = probe.received.count
     probe.send("w")
     try probe.wait(forText: "turn 20")
     try probe.settle()
-    let bytes = probe.received.count - before
+    let byteCount = probe.received.count - initialByteCount
     probe.send("x")
-    try probe.wait(forText: "20 frames 20 writes \(bytes) bytes")
-    #expect(bytes < 20 * 900)
+    try probe.wait(forText: "20 frames 20 writes \(byteCount) bytes")
+    #expect(byteCount < 20 * 900)
   }
 
   @Test func `an unchanged frame sends nothing`() throws {
@@ -81,14 +83,14 @@ func startProbe(
     probe.send("x")
     try probe.wait(forText: "key x")
     try probe.settle()
-    let before = probe.received.count
+    let initialByteCount = probe.received.count
     probe.send("u")
     try probe.settle()
-    #expect(probe.received.count == before)
+    #expect(probe.received.count == initialByteCount)
   }
 
   @Test(arguments: [Size(100, 30), Size(40, 12), Size(200, 60), Size(1, 1), Size(2, 3)])
-  func `a new size is drawn at once`(_ size: Size) throws {
+  func `resizing redraws immediately`(_ size: Size) throws {
     let probe = try startProbe()
     probe.resize(size)
     probe.resize(Size(90, 25))
@@ -104,36 +106,36 @@ func startProbe(
     #expect(try probe.exitStatus() == .exited(0))
   }
 
-  @Test func `a repaint clears what others wrote`() throws {
+  @Test func `a repaint clears the screen`() throws {
     let probe = try startProbe()
-    let clearings = probe.screen.clearings
+    let initialClearCount = probe.screen.clearings
     probe.send("\u{C}")
     try probe.wait(forText: "key ctrl-l")
-    #expect(probe.screen.clearings > clearings)
+    #expect(probe.screen.clearings > initialClearCount)
   }
 
-  @Test func `a terminal that is slow to take output loses no key`() throws {
+  @Test func `no keys are lost while the terminal is stalled`() throws {
     let probe = try startProbe(size: Size(200, 60))
-    for _ in 0..<40 { probe.send("\u{C}") }  // far more than a terminal holds while nobody reads
+    for _ in 0..<40 { probe.send("\u{C}") }  // redraw until the terminal's buffer overflows
     probe.send("q")
-    try probe.wait(for: "the end of the program") { !$0.isAlternate }
+    try probe.wait(for: "the program to exit") { !$0.isAlternate }
     #expect(try probe.exitStatus() == .exited(0))
   }
 }
 
 extension Pty {
-  /// The cells that differ from `canvas`, but for its second row, where the probe writes. The foreground of a
-  /// blank is not seen.
-  func differences(from canvas: Canvas, lacks: Style.Attributes) -> [String] {
+  /// Describes each cell that differs from `canvas`, ignoring the probe's status line (row 1) and the
+  /// foreground color of blanks.
+  func differences(from canvas: Canvas, lacks unsupportedAttributes: Style.Attributes) -> [String] {
     var result: [String] = []
     for y in 0..<canvas.size.height where y != 1 {
       for x in 0..<canvas.size.width {
-        var wanted = canvas[Point(x, y)]
-        var found = screen[x, y]
-        wanted.style.attributes.subtract(lacks)
-        if wanted.scalar == " " { wanted.style.foreground = -1 }
-        if found.scalar == " " { found.style.foreground = -1 }
-        if wanted != found { result.append("(\(x), \(y)): \(found) instead of \(wanted)") }
+        var expected = canvas[Point(x, y)]
+        var actual = screen[x, y]
+        expected.style.attributes.subtract(unsupportedAttributes)
+        if expected.scalar == " " { expected.style.foreground = -1 }
+        if actual.scalar == " " { actual.style.foreground = -1 }
+        if expected != actual { result.append("(\(x), \(y)): \(actual) instead of \(expected)") }
       }
     }
     return result

@@ -2,48 +2,51 @@ import TUI
 import TestSupport
 import Testing
 
-/// A terminal that does not read for a while: a scrolled-back tmux, a connection that hangs.
+/// A terminal that stops reading for a while, such as tmux in scrollback mode or a hung connection.
 @Suite(.timeLimit(.minutes(10))) struct StallTests {
   @Test(arguments: [Size(80, 24), Size(200, 60), Size(300, 100)])
-  func `keys work while nobody reads, and then the newest frame is drawn`(_ size: Size) throws {
+  func `keys work during a stall, and the latest frame is drawn afterward`(_ size: Size) throws {
     let log = "/tmp/terminal-probe-stall-\(getpid())-\(size.width).log"
     defer { unlink(log) }
     let probe = try startProbe(size: size, arguments: [log])
     try probe.settle()
-    let before = probe.received.count
+    let initialByteCount = probe.received.count
     for _ in 0..<200 { probe.send("\u{C}") }
     probe.send("e")
-    // The probe has taken all keys when the line that the last one writes is there.
-    var lines = ""
-    for _ in 0..<500 where lines.isEmpty {
+    // The last key writes to the log, so once that line appears, the probe has handled every key.
+    var logText = ""
+    for _ in 0..<500 where logText.isEmpty {
       usleep(10_000)
-      lines = (try? ProcessRun(["/bin/cat", log]).output) ?? ""
+      logText = (try? ProcessRun(["/bin/cat", log]).output) ?? ""
     }
-    #expect(lines == "a stray line\n", "the program stands still")
+    #expect(logText == "a stray line\n", "the program is blocked")
     probe.send("-")
-    try probe.wait(for: "the newest frame") { $0.row(1).contains("key - ") && $0.row(1).contains("202 keys") }
+    try probe.wait(for: "the latest frame") { $0.row(1).contains("key - ") && $0.row(1).contains("202 keys") }
     try probe.settle()
     #expect(probe.differences(from: ProbeScene.canvas(size, Capabilities()), lacks: []) == [])
     #expect(probe.screen.unknown == [])
     // Most frames were skipped.
-    #expect(probe.received.count - before < 120_000, "\(probe.received.count - before) bytes")
+    #expect(
+      probe.received.count - initialByteCount < 120_000, "\(probe.received.count - initialByteCount) bytes")
   }
 
-  @Test func `rows that were touched while nobody reads are drawn with the newest frame`() throws {
+  @Test func `rows changed during a stall are drawn afterward`() throws {
     let probe = try startProbe(size: Size(300, 100))
     try probe.settle()
-    let before = probe.received.count
-    // Each is a row of its own, and all of them together are more than the terminal takes unread.
+    let initialByteCount = probe.received.count
+    // Each key press draws a different row, and together they overflow the terminal's buffer.
     for _ in 0..<90 { probe.send("k") }
     usleep(300_000)
-    try probe.wait(for: "the newest frame") { $0.row(1).contains("90 keys") }
+    try probe.wait(for: "the latest frame") { $0.row(1).contains("90 keys") }
     try probe.settle()
-    for mark in 0..<90 { #expect(probe.screen.row(6 + mark).contains("mark \(mark) "), "row \(6 + mark)") }
-    #expect(probe.received.count - before > 65_536, "nothing had to wait")
+    for index in 0..<90 {
+      #expect(probe.screen.row(6 + index).contains("mark \(index) "), "row \(6 + index)")
+    }
+    #expect(probe.received.count - initialByteCount > 65_536, "the output never filled the terminal's buffer")
   }
 
   @Test(arguments: ["q", "\u{1A}"])
-  func `a program whose terminal takes no output can be left by a key`(_ key: String) throws {
+  func `the user can quit while the terminal is stalled`(_ key: String) throws {
     let probe = try Pty([BuiltProgram.path("terminal-probe")], size: Size(200, 60))
     try probe.wait(forText: "ready")
     for _ in 0..<100 { probe.send("\u{C}") }
@@ -51,7 +54,7 @@ import Testing
     #expect(try probe.exitStatus(reading: false) == .exited(0))
   }
 
-  @Test func `a frame that was begun is finished before the terminal is given back`() throws {
+  @Test func `a partly sent frame is finished before the terminal is restored`() throws {
     let probe = try startProbe(size: Size(300, 100))
     try probe.settle()
     for _ in 0..<50 { probe.send("\u{C}") }

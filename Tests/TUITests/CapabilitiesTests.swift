@@ -2,6 +2,7 @@ import TUI
 import Testing
 
 @Suite struct CapabilitiesTests {
+  /// The inputs to detection, and the expected result.
   struct Row: Sendable, CustomTestStringConvertible {
     let environment: [String: String]
     let terminal: Int
@@ -10,6 +11,7 @@ import Testing
     let glyphs: GlyphLevel
     var testDescription: String { "\(environment) \(terminal) \(flags)" }
   }
+
   typealias Flags = Capabilities.Overrides
   static let utf8 = ["TERM": "xterm-256color", "LANG": "en_US.UTF-8"]
 
@@ -22,7 +24,7 @@ import Testing
     Row(environment: utf8, terminal: 0, colours: .none, glyphs: .braille),
     Row(environment: utf8, terminal: 0x1000000, colours: .palette256, glyphs: .braille),
     Row(environment: [:], terminal: 256, colours: .palette256, glyphs: .braille),
-    // NO_COLOR counts when it is set and not empty, and a flag goes before it.
+    // Any nonempty NO_COLOR disables color, unless an override turns it back on.
     Row(environment: ["NO_COLOR": "1"], terminal: 256, colours: .none, glyphs: .braille),
     Row(environment: ["NO_COLOR": "0"], terminal: 256, colours: .none, glyphs: .braille),
     Row(environment: ["NO_COLOR": ""], terminal: 256, colours: .palette256, glyphs: .braille),
@@ -33,7 +35,7 @@ import Testing
     Row(
       environment: utf8, terminal: 8, flags: Flags(colours: .palette256), colours: .eight, glyphs: .braille),
     Row(environment: utf8, terminal: 0, flags: Flags(colours: .eight), colours: .none, glyphs: .braille),
-    // The locale: LC_ALL before LC_CTYPE before LANG, the empty ones left out.
+    // LC_ALL takes precedence over LC_CTYPE, and then LANG. Empty values are skipped.
     Row(
       environment: ["LC_ALL": "C", "LANG": "C.UTF-8"], terminal: 256, colours: .palette256, glyphs: .ascii),
     Row(environment: ["LC_ALL": "", "LANG": "C.UTF-8"], terminal: 8, colours: .eight, glyphs: .braille),
@@ -42,7 +44,7 @@ import Testing
     Row(environment: ["LANG": "POSIX"], terminal: 8, colours: .eight, glyphs: .ascii),
     Row(environment: ["LANG": "de_DE.ISO-8859-1"], terminal: 8, colours: .eight, glyphs: .ascii),
     Row(environment: ["LANG": "sr_RS.UTF-8@latin"], terminal: 8, colours: .eight, glyphs: .braille),
-    // Terminals whose font has little more than ASCII, unless it is asked for.
+    // Legacy terminals default to ASCII, unless overridden.
     Row(environment: ["TERM": "linux", "LANG": "C.UTF-8"], terminal: 8, colours: .eight, glyphs: .ascii),
     Row(environment: ["TERM": "vt100", "LANG": "C.UTF-8"], terminal: 0, colours: .none, glyphs: .ascii),
     Row(
@@ -54,9 +56,11 @@ import Testing
     Row(environment: utf8, terminal: 256, flags: Flags(glyphs: .ascii), colours: .palette256, glyphs: .ascii),
   ]
 
-  @Test(arguments: table) func `colours and glyphs follow flags, environment and terminfo`(_ row: Row) {
-    let chosen = Capabilities(
+  @Test(arguments: table) func `colors and glyphs depend on the overrides, the environment and terminfo`(
+    _ row: Row
+  ) {
+    let detected = Capabilities(
       environment: row.environment, terminalColours: row.terminal, overrides: row.flags)
-    #expect(chosen == Capabilities(colours: row.colours, glyphs: row.glyphs))
+    #expect(detected == Capabilities(colours: row.colours, glyphs: row.glyphs))
   }
 }

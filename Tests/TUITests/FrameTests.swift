@@ -8,7 +8,7 @@ import Testing
     return canvas.rows
   }
 
-  @Test func `titles and notes stand in the edges, one piece of border from the corners`() {
+  @Test func `titles and notes are drawn in the edges, one cell from the corners`() {
     let panel = Frame("Lesson", right: "4/9", note: "1 2 3 answer · ↵ next · H hint")
     #expect(
       drawn(panel, Size(37, 3)) == [
@@ -24,7 +24,7 @@ import Testing
       ])
   }
 
-  @Test func `the kind of border shows at every level of glyphs`() {
+  @Test func `border kinds are distinguishable at every glyph level`() {
     let down = Frame("n1", right: "DOWN", kind: .dashed)
     let leader = Frame("n2", right: "CAND", kind: .heavy)
     #expect(drawn(down, Size(16, 3)) == ["╭╌ n1 ╌╌ DOWN ╌╮", "╎              ╎", "╰╌╌╌╌╌╌╌╌╌╌╌╌╌╌╯"])
@@ -35,7 +35,7 @@ import Testing
     #expect(drawn(Frame("p"), Size(7, 2), .plain) == ["┌─ p ─┐", "└─────┘"])
   }
 
-  @Test func `where there is no room, the right title goes first and the left one is shortened`() {
+  @Test func `a narrow frame drops its right title, then truncates its left one`() {
     let frame = Frame("Cluster", right: "4 in flight")
     #expect(drawn(frame, Size(27, 2))[0] == "╭─ Cluster ─ 4 in flight ─╮")
     #expect(drawn(frame, Size(26, 2))[0] == "╭─ Cluster ──────────────╮")
@@ -47,17 +47,17 @@ import Testing
     #expect(drawn(frame, Size(1, 2)) == [" ", " "])
   }
 
-  @Test func `the inside is wiped unless it is to stay`() {
+  @Test func `the interior is cleared unless that is turned off`() {
     var canvas = Canvas(Size(5, 3))
     canvas.fill(Rect(Size(5, 3)), with: Cell("x"))
     Frame(clears: false).draw(on: &canvas, in: Rect(Size(5, 3)), glyphs: .braille)
     #expect(canvas.rows[1] == "│xxx│")
-    let inside = Frame().draw(on: &canvas, in: Rect(Size(5, 3)), glyphs: .braille)
+    let interior = Frame().draw(on: &canvas, in: Rect(Size(5, 3)), glyphs: .braille)
     #expect(canvas.rows[1] == "│   │")
-    #expect(inside == Rect(x: 1, y: 1, width: 3, height: 1))
+    #expect(interior == Rect(x: 1, y: 1, width: 3, height: 1))
   }
 
-  @Test func `border, titles and notes have their own styles`() {
+  @Test func `the border, titles and notes each have their own style`() {
     let border = Style(foreground: 1)
     let title = Style(attributes: .bold)
     let note = Style(attributes: .dim)
@@ -69,7 +69,7 @@ import Testing
     #expect(canvas[Point(3, 1)].style == note)
   }
 
-  @Test func `every glyph is one column wide, and ASCII at that level`() {
+  @Test func `every glyph is one column wide, and the ASCII level uses only ASCII`() {
     for level in GlyphLevel.allCases {
       let borders = BorderKind.allCases.map { Border($0, level) }.flatMap {
         [$0.topLeft, $0.topRight, $0.bottomLeft, $0.bottomRight, $0.horizontal, $0.vertical]
@@ -82,7 +82,7 @@ import Testing
     }
   }
 
-  @Test func `signs that stand beside each other differ at every level`() {
+  @Test func `glyphs that appear together are distinct at every level`() {
     let groups: [[Glyph]] = [
       [.arrowLeft, .arrowRight, .arrowUp, .arrowDown, .message, .heartbeat, .lost, .wall, .held],
       [.done, .open],
@@ -97,13 +97,14 @@ import Testing
   func drawn(_ level: GlyphLevel, _ size: Size, _ lines: [(Point, Point)]) -> [String] {
     var canvas = Canvas(size)
     var dots = DotCanvas(Rect(size), glyphs: level)
-    for line in lines { dots.line(from: line.0, to: line.1) }
+    for (start, end) in lines { dots.line(from: start, to: end) }
     dots.draw(on: &canvas, style: .plain)
     return canvas.rows
   }
+
   let centre = DotCanvas.centre(of:)
 
-  @Test func `a line is dots in braille and every second cell without`() {
+  @Test func `a line uses braille if available, and every other cell otherwise`() {
     let line = [(centre(Point(0, 0)), centre(Point(5, 0)))]
     #expect(drawn(.braille, Size(6, 1), line) == ["⠤⠤⠤⠤⠤⠄"])
     #expect(drawn(.plain, Size(6, 1), line) == ["· · · "])
@@ -111,7 +112,7 @@ import Testing
     #expect(drawn(.braille, Size(2, 2), [(Point(0, 0), Point(3, 7))]) == ["⢣ ", " ⢣"])
   }
 
-  @Test func `every dot of a cell has its place`() {
+  @Test func `each dot maps to the correct braille bit`() {
     for x in 0..<2 {
       for y in 0..<4 {
         let expected: [[UInt32]] = [[0x2801, 0x2802, 0x2804, 0x2840], [0x2808, 0x2810, 0x2820, 0x2880]]
@@ -122,7 +123,7 @@ import Testing
     }
   }
 
-  @Test func `a line is cut off at the sides, however far away its ends are`() {
+  @Test func `a line is clipped however far away its endpoints are`() {
     let far = 1_000_000_000_000
     #expect(drawn(.braille, Size(4, 1), [(Point(-far, 2), Point(far, 2))]) == ["⠤⠤⠤⠤"])
     #expect(drawn(.braille, Size(1, 2), [(Point(0, -far), Point(0, far))]) == ["⡇", "⡇"])
@@ -130,19 +131,19 @@ import Testing
     #expect(drawn(.ascii, Size(3, 1), [(Point(-far, 2), Point(far, 2))]) == [". ."])
   }
 
-  @Test func `dots never cover anything else unless asked, and join other dots`() {
+  @Test func `dots merge with other dots, and don't overwrite text by default`() {
     var canvas = Canvas(Size(3, 1))
-    var across = DotCanvas(Rect(Size(3, 1)), glyphs: .braille)
+    var horizontal = DotCanvas(Rect(Size(3, 1)), glyphs: .braille)
     canvas.write("n", at: Point(1, 0))
-    across.line(from: Point(0, 2), to: Point(5, 2))
-    across.draw(on: &canvas, style: Style(foreground: 1))
+    horizontal.line(from: Point(0, 2), to: Point(5, 2))
+    horizontal.draw(on: &canvas, style: Style(foreground: 1))
     #expect(canvas.rows == ["⠤n⠤"])
-    var down = DotCanvas(Rect(Size(3, 1)), glyphs: .braille)
-    down.line(from: Point(0, 0), to: Point(0, 3))
-    down.draw(on: &canvas, style: Style(foreground: 2))
+    var vertical = DotCanvas(Rect(Size(3, 1)), glyphs: .braille)
+    vertical.line(from: Point(0, 0), to: Point(0, 3))
+    vertical.draw(on: &canvas, style: Style(foreground: 2))
     #expect(canvas.rows == ["⡧n⠤"])
     #expect(canvas[Point(0, 0)].style.foreground == 1)
-    across.draw(on: &canvas, style: .plain, over: true)
+    horizontal.draw(on: &canvas, style: .plain, over: true)
     #expect(canvas.rows == ["⡧⠤⠤"])
   }
 }

@@ -13,13 +13,13 @@ import Testing
     + [.character("é"), .character("→")]
     + (0...0x1F).compactMap { Unicode.Scalar($0).map { Key(typed: $0) } }
 
-  @Test(arguments: keys) func `a key is read from its own text`(_ key: Key) {
+  @Test(arguments: keys) func `every key round-trips through its text form`(_ key: Key) {
     #expect(Key(key.description) == key)
   }
 
-  @Test func `no two keys have the same text`() {
-    let distinct = Set(Self.keys)
-    #expect(Set(distinct.map(\.description)).count == distinct.count)
+  @Test func `no two keys have the same text form`() {
+    let uniqueKeys = Set(Self.keys)
+    #expect(Set(uniqueKeys.map(\.description)).count == uniqueKeys.count)
   }
 
   @Test(arguments: [
@@ -29,7 +29,7 @@ import Testing
     ("click-10-5", .mouse(Mouse(.press, Point(10, 5)))),
     ("Wheel-Up-0-3", .mouse(Mouse(.wheelUp, Point(0, 3)))),
   ])
-  func `key tables may write a key as people do`(_ text: String, _ key: Key) {
+  func `parsing accepts aliases and mixed case`(_ text: String, _ key: Key) {
     #expect(Key(text) == key)
   }
 
@@ -39,11 +39,11 @@ import Testing
     "ctrl-é", "resize-", "resize-1x", "resize--1x2", "signal-0", "hello",
     "click", "click-1", "click--1-5", "click-1-2-3", "wheel-1-2", "drag-x-y",
   ])
-  func `what names no key, or one that no terminal can tell, is refused`(_ text: String) {
+  func `invalid and ambiguous key names are rejected`(_ text: String) {
     #expect(Key(text) == nil)
   }
 
-  @Test func `control characters have the names of their keys`() {
+  @Test func `control characters map to the keys that send them`() {
     #expect(Key(typed: "\u{3}") == .control("c"))
     #expect(Key(typed: "\u{1A}") == .control("z"))
     #expect(Key(typed: "\r") == .enter && Key(typed: "\n") == .enter)

@@ -2,24 +2,24 @@ import TUI
 import Testing
 
 @Suite struct KeyboardTests {
-  private static func latin(_ typed: String) -> String {
+  private static func latin(_ input: String) -> String {
     var keyboard = Keyboard()
-    return typed.unicodeScalars.map { keyboard.latin(.character($0)).map { "\($0)" } ?? "?" }.joined()
+    return input.unicodeScalars.map { keyboard.latin(.character($0)).map { "\($0)" } ?? "?" }.joined()
   }
 
   @Test(arguments: [
     ("йцукенгшщзфывапролдячсмить", "qwertyuiopasdfghjklzxcvbnm"), ("СЗЮБжЖ", "CP><;:"), ("іІ", "sS"),
     ("ςερτυθιοπασδφγηξκλζχψωβνμ", "wertyuiopasdfghjklzxcvbnm"), ("ΣΠ", "SP"), ("ｑＧ１．？", "qG1.?"),
   ])
-  func `a letter of another layout is the key that it stands on`(_ typed: String, _ keys: String) {
-    #expect(Self.latin(typed) == keys)
+  func `a non-Latin letter maps to the Latin letter on the same key`(_ input: String, _ expected: String) {
+    #expect(Self.latin(input) == expected)
   }
 
-  @Test func `the key of q, which has no letter on a Greek keyboard, is q there and nowhere else`() {
+  @Test func `a semicolon maps to q only after a Greek letter`() {
     #expect(Self.latin("σ;") == "sq" && Self.latin(";") == ";" && Self.latin("σs;") == "ss;")
   }
 
-  @Test func `Latin letters and signs stay, and letters of unknown layouts are no keys`() {
+  @Test func `Latin input is unchanged, and letters from unsupported layouts are dropped`() {
     #expect(Self.latin("qé→ß?") == "qé→ß?")
     #expect(Self.latin("קقㅂ") == "???")
     var keyboard = Keyboard()

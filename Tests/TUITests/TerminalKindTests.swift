@@ -6,7 +6,7 @@ import Testing
     ("xterm-256color", false), ("vt100", true), ("vt220", true), ("vte-256color", false), ("linux", true),
     ("linux-16color", true), ("tmux-256color", false), ("", false),
   ])
-  func `old terminals are known by their names`(_ name: String, _ isOld: Bool) {
+  func `legacy terminals are recognized by name`(_ name: String, _ isOld: Bool) {
     #expect(TerminalKind(environment: ["TERM": name]).isOld == isOld)
   }
 
@@ -15,11 +15,11 @@ import Testing
     ("tmux-256color", true), ("screen", true), ("linux", false), ("vt100", false), ("dumb", false),
     ("cons25", false),
   ])
-  func `only what is like xterm is asked, and takes a text`(_ name: String, _ isLikeXterm: Bool) {
+  func `xterm-like terminals are recognized by name`(_ name: String, _ isLikeXterm: Bool) {
     #expect(TerminalKind(environment: ["TERM": name]).isLikeXterm == isLikeXterm)
   }
 
-  @Test func `a mode is not asked where that would be shown or mean another terminal`() {
+  @Test func `modes aren't queried on Apple Terminal, multiplexers or the Linux console`() {
     #expect(TerminalKind(environment: ["TERM": "xterm"]).answersModes)
     #expect(!TerminalKind(environment: ["TERM": "xterm", "TERM_PROGRAM": "Apple_Terminal"]).answersModes)
     #expect(TerminalKind(environment: ["TERM": "xterm", "TERM_PROGRAM": "Apple_Terminal"]).isLikeXterm)
@@ -33,8 +33,10 @@ import Testing
     ("alacritty", true, true), ("alacritty", false, false), ("linux", true, false), ("vt100", true, false),
     ("ansi", true, false),
   ])
-  func `the mouse is asked for by name or description`(_ name: String, _ isDescribed: Bool, _ has: Bool) {
-    #expect(TerminalKind(environment: ["TERM": name]).hasMouse(isDescribed: isDescribed) == has)
+  func `mouse support is detected from the name or terminfo`(
+    _ name: String, _ inTerminfo: Bool, _ expected: Bool
+  ) {
+    #expect(TerminalKind(environment: ["TERM": name]).hasMouse(isDescribed: inTerminfo) == expected)
   }
 }
 
@@ -43,7 +45,7 @@ import Testing
     (0xFFFFFF, Background.light), (0, .dark), (0xFDF6E3, .light), (0x002B36, .dark), (0x1E1E2E, .dark),
     (0x0000FF, .dark), (0x00FF00, .light), (0x7F7F7F, .dark), (0x808080, .light),
   ])
-  func `a background is light when it looks brighter than half`(_ rgb: Int, _ expected: Background) {
+  func `a background is light if its luma is above 50 percent`(_ rgb: Int, _ expected: Background) {
     #expect(Background(rgb: rgb) == expected)
   }
 
@@ -52,11 +54,11 @@ import Testing
       (nil, "", Background.dark), (nil, "0;15", .light), (nil, "0;default;7", .light), (nil, "15;0", .dark),
       (nil, "nonsense", .dark), (0xFFFFFF, "15;0", .light), (0, "0;15", .dark),
     ] as [(Int?, String, Background)])
-  func `what the terminal answers goes before what the environment says`(
-    _ answer: Int?, _ colours: String, _ expected: Background
+  func `the reported background takes precedence over COLORFGBG`(
+    _ rgb: Int?, _ variable: String, _ expected: Background
   ) {
-    #expect(Background(answer: answer, environment: ["COLORFGBG": colours]) == expected)
-    #expect(Background(answer: answer, environment: [:]) == (answer == 0xFFFFFF ? .light : .dark))
+    #expect(Background(answer: rgb, environment: ["COLORFGBG": variable]) == expected)
+    #expect(Background(answer: rgb, environment: [:]) == (rgb == 0xFFFFFF ? .light : .dark))
   }
 }
 
@@ -65,11 +67,11 @@ import Testing
     ("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foobar", "Zm9vYmFy"),
     ("\u{e9}\u{2192}", "w6nihpI="),
   ])
-  func `a text is sent in base64`(_ text: String, _ encoded: String) {
+  func `text is encoded as Base64`(_ text: String, _ encoded: String) {
     #expect(Clipboard.command(text) == Array("\u{1B}]52;c;\(encoded)\u{7}".utf8))
   }
 
-  @Test func `a text that terminals would ignore is not sent`() {
+  @Test func `text that is too long for terminals is rejected`() {
     #expect(Clipboard.command(String(repeating: "x", count: 75_000))?.count == 100_008)
     #expect(Clipboard.command(String(repeating: "x", count: 75_001)) == nil)
   }

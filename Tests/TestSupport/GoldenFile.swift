@@ -31,7 +31,8 @@ package struct GoldenFile {
   /// - Throws: `Mismatch` if the file is missing or different, or a file error if it can't be updated.
   package func check(_ output: String, hint: String = "") throws {
     if Self.isUpdating {
-      return try output.write(to: url, atomically: true, encoding: .utf8)
+      try output.write(to: url, atomically: true, encoding: .utf8)
+      return
     }
     let expected = try? read()
     guard output != expected else { return }

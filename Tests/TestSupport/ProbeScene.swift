@@ -1,20 +1,23 @@
 import TUI
 
-/// The picture that the probe draws and its tests expect: every kind of glyph and style in every corner.
+/// The scene that `terminal-probe` draws and its tests expect. It uses every glyph, border and text
+/// attribute.
 package enum ProbeScene {
-  package static func canvas(_ size: Size, _ capabilities: Capabilities, turn: Int = 0) -> Canvas {
+  package static func canvas(
+    _ size: Size, _ capabilities: Capabilities, turn frameNumber: Int = 0
+  ) -> Canvas {
     var canvas = Canvas(size)
     let level = capabilities.glyphs
-    let inside = Frame("Probe", right: "turn \(turn)", note: "q quit", kind: .rounded)
+    let interior = Frame("Probe", right: "turn \(frameNumber)", note: "q quit", kind: .rounded)
       .draw(on: &canvas, in: Rect(size), glyphs: level)
-    canvas.clipped(to: inside) { canvas in
-      var dots = DotCanvas(inside, glyphs: level)
+    canvas.clipped(to: interior) { canvas in
+      var dots = DotCanvas(interior, glyphs: level)
       dots.line(from: DotCanvas.centre(of: Point(2, 6)), to: DotCanvas.centre(of: Point(60, 14)))
       dots.draw(on: &canvas, style: style(6, 36, capabilities))
-      for (row, kind) in BorderKind.allCases.enumerated() {
-        let style = style(Int16(row + 1), [202, 105, 226][row], capabilities)
-        Frame("n\(row)", kind: kind, style: style)
-          .draw(on: &canvas, in: Rect(x: 4 + row * 14, y: 7, width: 12, height: 4), glyphs: level)
+      for (index, kind) in BorderKind.allCases.enumerated() {
+        let style = style(Int16(index + 1), [202, 105, 226][index], capabilities)
+        Frame("n\(index)", kind: kind, style: style)
+          .draw(on: &canvas, in: Rect(x: 4 + index * 14, y: 7, width: 12, height: 4), glyphs: level)
       }
       for (index, glyph) in Glyph.allCases.enumerated() {
         canvas[Point(2 + index * 2, 12)] = Cell(glyph.at(level))
@@ -26,17 +29,19 @@ package enum ProbeScene {
       canvas.write(
         "on blue", at: Point(35, 3), style: Style(background: capabilities.colours == .none ? -1 : 4))
       canvas.write("escape \u{1B}[31m and bell \u{7}", at: Point(2, 4))
-      canvas[Point(3 + turn % 40, 5)] = Cell(Glyph.message.at(level), style(2, 87, capabilities))
+      canvas[Point(3 + frameNumber % 40, 5)] = Cell(Glyph.message.at(level), style(2, 87, capabilities))
     }
     canvas.cursor = Point(2, 1)
     return canvas
   }
 
-  private static func style(_ eight: Int16, _ palette: Int16, _ capabilities: Capabilities) -> Style {
+  private static func style(
+    _ basicColor: Int16, _ paletteColor: Int16, _ capabilities: Capabilities
+  ) -> Style {
     switch capabilities.colours {
     case .none: .plain
-    case .eight: Style(foreground: eight)
-    case .palette256: Style(foreground: palette)
+    case .eight: Style(foreground: basicColor)
+    case .palette256: Style(foreground: paletteColor)
     }
   }
 }

@@ -1,13 +1,15 @@
 import Platform
 
-/// A program that was run to its end without a terminal.
+/// The result of running a program to completion, without a terminal.
 package struct ProcessRun: Sendable {
+  /// Everything written to standard output.
   package let output: String
+  /// Everything written to standard error.
   package let errors: String
-  /// Nil when it did not end in time and was killed.
+  /// The exit status, or nil if the program timed out and was killed.
   package let status: ExitStatus?
 
-  /// Runs a program with nothing to read, or with `input`.
+  /// Runs a program with `input` as its standard input, and kills it if it takes longer than `seconds`.
   package init(
     _ arguments: [String], environment: [String: String] = [:], input: String = "", seconds: Double = 30
   ) throws {
@@ -31,23 +33,23 @@ package struct ProcessRun: Sendable {
   }
 
   private static func wait(for process: pid_t, until deadline: Double) -> ExitStatus? {
-    var value: Int32 = 0
-    while waitpid(process, &value, WNOHANG) == 0 {
+    var rawStatus: Int32 = 0
+    while waitpid(process, &rawStatus, WNOHANG) == 0 {
       guard now() < deadline else {
         kill(process, SIGKILL)
-        waitpid(process, &value, 0)
+        waitpid(process, &rawStatus, 0)
         return nil
       }
-      usleep(1000)  // its output is closed, so it is about to end
+      usleep(1000)  // it has closed its output, so it should exit soon
     }
-    return ExitStatus(value)
+    return ExitStatus(rawStatus)
   }
 }
 
-/// One way to or from a process; it closes itself.
+/// A one-way connection to or from a child process, closed on deinit.
 ///
-/// A socket, because that is never inherited by the processes of tests that run at the same time, not even
-/// between two calls.
+/// It's a socket pair rather than a pipe, because a socket can be created close-on-exec atomically.
+/// Otherwise, a process started by a concurrent test could inherit it.
 private final class Channel {
   private(set) var reader: Int32
   private(set) var writer: Int32
@@ -58,36 +60,44 @@ private final class Channel {
     reader = ends[0]
     writer = ends[1]
   }
+
   deinit {
     closeReader()
     closeWriter()
   }
+
   func closeReader() {
     if reader >= 0 { close(reader) }
     reader = -1
   }
+
   func closeWriter() {
     if writer >= 0 { close(writer) }
     writer = -1
   }
-  /// Writes what fits into the buffer (more than 64 kB), which is enough for a test's input.
+
+  /// Writes `text` in a single call. The socket buffers more than 64 kB, which is enough for any test's
+  /// input.
   func writeAll(_ text: String) {
-    Signal.brokenPipe.ignore()  // the program may end without reading
+    Signal.brokenPipe.ignore()  // the program may exit without reading
     let bytes = Array(text.utf8)
     if !bytes.isEmpty { _ = write(writer, bytes, bytes.count) }
   }
 
-  /// Reads until all are closed at the other end, or the time is up.
+  /// Reads from every channel until they all reach end of file, or the deadline passes.
   static func readAll(_ channels: [Channel], until deadline: Double) {
     var buffer = [UInt8](repeating: 0, count: 65_536)
     while now() < deadline, channels.contains(where: { $0.reader >= 0 }) {
       var sources = channels.map { pollfd(fd: $0.reader, events: Int16(POLLIN), revents: 0) }
-      guard poll(&sources, nfds_t(sources.count), Int32(max(0, deadline - now()) * 1000) + 1) > 0 else {
-        continue
-      }
+      let milliseconds = Int32(max(0, deadline - now()) * 1000) + 1
+      guard poll(&sources, nfds_t(sources.count), milliseconds) > 0 else { continue }
       for (channel, source) in zip(channels, sources) where source.revents != 0 {
         let count = read(channel.reader, &buffer, buffer.count)
-        if count > 0 { channel.bytes += buffer[..<count] } else { channel.closeReader() }
+        if count > 0 {
+          channel.bytes += buffer[..<count]
+        } else {
+          channel.closeReader()
+        }
       }
     }
   }

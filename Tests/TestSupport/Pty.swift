@@ -6,35 +6,41 @@ package enum ExitStatus: Hashable, Sendable {
   case exited(Int32)
   case killed(by: Int32)
 
-  /// From what `waitpid` gives.
+  /// Decodes a status from `waitpid`.
   init(_ status: Int32) {
     self = status & 0x7F == 0 ? .exited(status >> 8 & 0xFF) : .killed(by: status & 0x7F)
   }
 }
 
-/// What was expected and did not come, with the screen as it was.
+/// A failure to run a program or see its expected output. The description often includes a screenshot.
 package struct PtyFailure: Error, CustomStringConvertible {
   package let description: String
 }
 
-/// A program on a terminal of its own, as a person there sees it. Every wait is for something and has an end.
+/// A program running on a pseudo-terminal, whose screen a test can inspect. Waits throw when they time out.
 package final class Pty {
-  /// What the terminal shows.
+  /// The emulated screen, as of the last read.
   package private(set) var screen: VirtualTerminal
-  /// Everything that the program has sent.
+  /// Every byte that the program has written.
   package private(set) var received: [UInt8] = []
   private let program: TerminalProcess
   package var process: pid_t { program.id }
   /// Our end of the terminal, or nil after `hangUp`.
   private var terminal: FileDescriptor?
+  /// How many bytes of `screen.responses` have been sent back to the program.
   private var answered = 0
   private var status: ExitStatus?
-  /// What the program needs as long as it runs, such as a folder that is gone with its owner.
+  /// An object to keep alive while the program runs, such as the owner of a temporary directory.
   package var needed: AnyObject?
 
+  /// Starts a program.
+  ///
   /// - Parameters:
-  ///   - environment: the whole of it; `TERM`, `LANG`, `PATH` have defaults.
-  ///   - traits: what the terminal answers when it is asked.
+  ///   - arguments: The path of the executable, then its arguments.
+  ///   - environment: The program's entire environment, except that `TERM`, `LANG`, `PATH` and
+  ///     `SWIFT_BACKTRACE` have defaults.
+  ///   - size: The size of the terminal.
+  ///   - traits: How the terminal responds to queries.
   package init(
     _ arguments: [String], environment: [String: String] = [:], size: Size = Size(80, 24),
     traits: VirtualTerminal.Traits = VirtualTerminal.Traits()
@@ -50,7 +56,7 @@ package final class Pty {
 
   deinit {
     if status == nil {
-      // What a shell has started in the foreground has a group of its own.
+      // A shell's foreground job has its own process group.
       if let foreground = terminal.map({ tcgetpgrp($0.rawValue) }), foreground > 1 {
         kill(-foreground, SIGKILL)
       }
@@ -63,13 +69,13 @@ package final class Pty {
     hangUp()
   }
 
-  /// Closes the terminal under the program, as when its window is closed or the connection is lost.
+  /// Closes the terminal, as if its window had been closed or the connection had dropped.
   package func hangUp() {
     try? terminal?.close()
     terminal = nil
   }
 
-  /// Types `text`; control characters are the keys that send them.
+  /// Types `text`. Use control characters for the keys that send them.
   package func send(_ text: String) { send(Array(text.utf8)) }
 
   package func send(_ bytes: [UInt8]) { _ = try? terminal?.writeAll(bytes) }
@@ -95,18 +101,19 @@ package final class Pty {
     return child
   }
 
-  /// The terminal's modes, to be compared before and after a program.
+  /// The terminal's termios settings, flattened so that a test can compare them before and after a program.
   package var modes: [UInt32] {
     var modes = termios()
     if let terminal { tcgetattr(terminal.rawValue, &modes) }
-    let keys = withUnsafeBytes(of: modes.c_cc) { $0.map { UInt32($0) } }
-    return [modes.c_iflag, modes.c_oflag, modes.c_cflag, modes.c_lflag].map { UInt32($0) } + keys
+    let controlCharacters = withUnsafeBytes(of: modes.c_cc) { $0.map { UInt32($0) } }
+    return [modes.c_iflag, modes.c_oflag, modes.c_cflag, modes.c_lflag].map { UInt32($0) } + controlCharacters
   }
 
-  /// Reads what the program sends until the screen is as wanted; half a frame is never looked at where the
-  /// terminal holds frames until they are whole.
+  /// Reads the program's output until `isDone` returns true. With synchronized output, the condition never
+  /// sees a partial frame.
   ///
-  /// - Parameter expectation: what is waited for, in words, for the failure.
+  /// - Parameter expectation: What we're waiting for, used in the failure message.
+  /// - Throws: `PtyFailure` on timeout, or if the program exits first.
   package func wait(
     for expectation: String, seconds: Double = 10, until isDone: (VirtualTerminal) -> Bool
   ) throws {
@@ -117,21 +124,21 @@ package final class Pty {
           description: "\(expectation): not within \(seconds) s, or the program ended.\n\(shown)")
       }
     }
-    // What is waited for may stand in the first half of a frame.
-    let end = now() + 0.1
-    while now() < end, try read(until: now() + 0.003) {}
+    // The condition may have been met partway through a frame, so read the rest of it.
+    let drainDeadline = now() + 0.1
+    while now() < drainDeadline, try read(until: now() + 0.003) {}
   }
 
   package func wait(forText text: String, seconds: Double = 10) throws {
     try wait(for: "'\(text)' on the screen", seconds: seconds) { $0.text.contains(text) }
   }
 
-  /// Reads until nothing has come for the given time.
+  /// Reads until the program has been silent for `seconds`.
   package func settle(seconds: Double = 0.1) throws {
     while try read(until: now() + seconds) {}
   }
 
-  /// Reads until the program has taken all that was sent to it.
+  /// Reads output until the program has consumed all of its input, or `seconds` have passed.
   package func settleSent(seconds: Double = 10) throws {
     let deadline = now() + seconds
     while terminal != nil, program.unreadByteCount > 0, now() < deadline {
@@ -139,32 +146,39 @@ package final class Pty {
     }
   }
 
-  /// Reads on to the program's end; or, not reading, lets it run into a full terminal.
+  /// Waits for the program to exit.
+  ///
+  /// - Parameter reading: Whether to keep reading its output. Pass false to simulate a stalled terminal.
+  /// - Throws: `PtyFailure` on timeout.
   package func exitStatus(seconds: Double = 10, reading: Bool = true) throws -> ExitStatus {
     if let status { return status }
     let deadline = now() + seconds
     while true {
-      var value: Int32 = 0
-      if waitpid(process, &value, WNOHANG) == process {
-        let ended = ExitStatus(value)
-        status = ended
+      var rawStatus: Int32 = 0
+      if waitpid(process, &rawStatus, WNOHANG) == process {
+        let result = ExitStatus(rawStatus)
+        status = result
         while try read(until: now()) {}
-        return ended
+        return result
       }
       guard now() < deadline else {
         throw PtyFailure(description: "The program has not ended within \(seconds) s.\n\(shown)")
       }
-      if reading { _ = try read(until: min(deadline, now() + 0.01)) } else { usleep(1000) }
+      if reading {
+        _ = try read(until: min(deadline, now() + 0.01))
+      } else {
+        usleep(1000)
+      }
     }
   }
 
-  /// The screen in a box, for failures.
+  /// The screen's text with a border around it, for failure messages.
   package var shown: String {
     let edge = "+" + String(repeating: "-", count: screen.size.width) + "+"
     return ([edge] + screen.rows.map { "|\($0)|" } + [edge]).joined(separator: "\n")
   }
 
-  /// Takes one piece of output; false when none came in time or the other end is closed.
+  /// Reads one chunk of output and responds to any queries in it. Returns false on timeout or end of file.
   private func read(until deadline: Double) throws -> Bool {
     let timeout = Duration.seconds(max(0, deadline - now()))
     guard let terminal else {
@@ -173,19 +187,19 @@ package final class Pty {
     }
     guard terminal.isReadable(within: timeout) else { return false }
     guard let bytes = try? terminal.read(upTo: 65_536), !bytes.isEmpty else {
-      if now() < deadline { usleep(1000) }  // closed at the other end: let its process be reaped
+      if now() < deadline { usleep(1000) }  // the other end is closed, so give the process time to exit
       return false
     }
     received += bytes
     screen.feed(bytes[...])
-    let answers = screen.answers.utf8
-    if answers.count > answered { send(Array(answers.dropFirst(answered))) }
-    answered = answers.count
+    let responses = screen.answers.utf8
+    if responses.count > answered { send(Array(responses.dropFirst(answered))) }
+    answered = responses.count
     return true
   }
 }
 
-/// Seconds of a clock that never goes back.
+/// The time on a monotonic clock, in seconds.
 func now() -> Double {
   var time = timespec()
   clock_gettime(CLOCK_MONOTONIC, &time)

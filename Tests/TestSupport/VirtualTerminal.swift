@@ -1,43 +1,44 @@
 import TUI
 
-/// A small terminal: it understands what ncurses sends for xterm, screen, tmux, linux and vt100.
+/// A minimal terminal emulator that understands what ncurses sends to xterm, screen, tmux, linux and vt100.
 ///
-/// Its cells are the program's own `Cell`, so that what was drawn and what arrived can be compared.
-/// Commands that it does not know are kept in `unknown`.
+/// It stores the same `Cell` type that the program draws with, so a test can compare the two directly.
 package struct VirtualTerminal: Sendable {
   package private(set) var size: Size
   package private(set) var cells: [Cell]
   package private(set) var cursor = Point(0, 0)
   package var showsCursor: Bool { modesOn.contains("25") }
-  /// Whether the second screen is shown, the one without history that full-screen programs use.
+  /// Whether the alternate screen is active. Full-screen programs use it, and it has no scrollback.
   package private(set) var isAlternate = false
+  /// The escape sequences that the emulator didn't recognize.
   package private(set) var unknown: [String] = []
-  /// How many times the whole screen was cleared.
+  /// How many times the whole screen has been cleared.
   package private(set) var clearings = 0
-  /// What it answers to the questions so far; the one who feeds it passes them on.
+  /// The responses to all queries so far. The caller is responsible for sending them to the program.
   package private(set) var answers = ""
-  /// Whether the last of the questions has come.
+  /// Whether the device attributes query, which is the last startup query, has arrived.
   package private(set) var wasAsked = false
-  /// Whether it tells what the mouse does: the button with its moves (1002), in decimal numbers (1006).
+  /// Whether mouse reporting is on, with drag tracking (mode 1002) and SGR encoding (mode 1006).
   package var reportsMouse: Bool { modesOn.isSuperset(of: ["1002", "1006"]) }
-  /// Whether nothing is drawn until the frame is whole (2026).
+  /// Whether a synchronized update (mode 2026) is in progress.
   package private(set) var holdsFrame = false
-  /// How many frames came as a whole.
+  /// How many synchronized updates have completed.
   package private(set) var wholeFrames = 0
-  /// What was given to the clipboard last.
+  /// The text most recently copied to the clipboard, still in Base64.
   package private(set) var clipboard: String?
   package let traits: Traits
 
-  /// What a terminal says of itself, as far as it answers at all.
+  /// The features that the terminal has, and how it responds to queries.
   package struct Traits: Sendable {
-    /// As in `rgb:ffff/ffff/ffff`; nil: it does not answer that.
+    /// The background color to report, such as `rgb:ffff/ffff/ffff`, or nil to ignore that query.
     package var background: String?
-    /// Whether it can hold frames, and says so.
+    /// Whether it reports support for synchronized output.
     package var synchronizes: Bool
-    /// Whether it answers nothing at all.
+    /// Whether it ignores the device attributes and cursor position queries.
     package var isSilent: Bool
-    /// Whether it draws box characters and other signs two cells wide.
+    /// Whether box-drawing characters and other symbols are two cells wide.
     package var isWide: Bool
+
     package init(
       background: String? = nil, synchronizes: Bool = false, isSilent: Bool = false, isWide: Bool = false
     ) {
@@ -48,26 +49,37 @@ package struct VirtualTerminal: Sendable {
     }
   }
 
-  /// The modes that are on, by their numbers; `keypad` is the one without.
+  /// The numbers of the enabled private modes, plus `keypad` for application keypad mode.
   package private(set) var modesOn = VirtualTerminal.usualModes
-  private static let usualModes: Set<String> = ["7", "25"]  // lines wrap, the cursor is shown
-  /// What a program has left behind: modes that are not as they were at first, the pen, half a frame.
+  private static let usualModes: Set<String> = ["7", "25"]  // autowrap and a visible cursor
+
+  /// Any state that a program failed to restore: changed modes, a text style, or an unfinished escape
+  /// sequence.
   package var leftovers: [String] {
-    let modes = modesOn.symmetricDifference(Self.usualModes).subtracting(["12"])  // a blinking cursor
+    let modes = modesOn.symmetricDifference(Self.usualModes).subtracting(["12"])  // ignore blinking
     return modes.sorted() + (pen == .plain ? [] : ["\(pen)"]) + (parser == .text ? [] : ["a sequence"])
   }
 
+  /// The main screen, saved while the alternate screen is active.
   private var normalScreen: (cells: [Cell], cursor: Point)?
   private var savedCursor = Point(0, 0)
-  private var top = 0, bottom: Int  // the rows that scroll
+  /// The first row of the scroll region.
+  private var top = 0
+  /// The last row of the scroll region.
+  private var bottom: Int
+  /// The style for newly written characters.
   private var pen = Style.plain
   private var lastWritten: Unicode.Scalar = " "
-  private var wrapsNext = false  // the last column was written: the next character starts a new line
+  /// Whether the last column was just written, so that the next character wraps to a new line.
+  private var wrapsNext = false
   private var parser = Parser.text
   private var parameters = ""
+  /// The bytes of an incomplete UTF-8 sequence.
   private var encoded: [UInt8] = []
+  /// The body of the OSC string being parsed.
   private var string: [UInt8] = []
 
+  /// The states of the escape sequence parser.
   private enum Parser { case text, escape, control, skipOne, string, stringEscape }
 
   package init(_ size: Size, traits: Traits = Traits()) {
@@ -80,8 +92,10 @@ package struct VirtualTerminal: Sendable {
   package func row(_ y: Int) -> String {
     String(String.UnicodeScalarView(cells[y * size.width..<(y + 1) * size.width].map(\.scalar)))
   }
+
   package var rows: [String] { (0..<size.height).map(row) }
-  /// The rows without the blanks at their ends.
+
+  /// The screen's text, with trailing spaces removed from each row.
   package var text: String {
     rows.map { row in
       var row = Substring(row)
@@ -89,22 +103,26 @@ package struct VirtualTerminal: Sendable {
       return String(row)
     }.joined(separator: "\n")
   }
+
   package subscript(x: Int, y: Int) -> Cell { cells[y * size.width + x] }
 
-  /// Takes a new size as xterm does: rows and columns are cut off or added at the ends.
-  package mutating func resize(_ new: Size) {
-    var canvas = Array(repeating: Cell.blank, count: new.width * new.height)
-    for y in 0..<min(size.height, new.height) {
-      for x in 0..<min(size.width, new.width) { canvas[y * new.width + x] = self[x, y] }
+  /// Resizes the screen as xterm does, by adding or removing rows at the bottom and columns on the right.
+  package mutating func resize(_ newSize: Size) {
+    var newCells = Array(repeating: Cell.blank, count: newSize.width * newSize.height)
+    for y in 0..<min(size.height, newSize.height) {
+      for x in 0..<min(size.width, newSize.width) { newCells[y * newSize.width + x] = self[x, y] }
     }
-    size = new
-    cells = canvas
+    size = newSize
+    cells = newCells
     top = 0
-    bottom = new.height - 1
-    cursor = Point(min(cursor.x, new.width - 1), min(cursor.y, new.height - 1))
-    normalScreen = normalScreen.map { _ in (Array(repeating: .blank, count: canvas.count), Point(0, 0)) }
+    bottom = newSize.height - 1
+    cursor = Point(min(cursor.x, newSize.width - 1), min(cursor.y, newSize.height - 1))
+    if normalScreen != nil {
+      normalScreen = (Array(repeating: .blank, count: newCells.count), Point(0, 0))
+    }
   }
 
+  /// Processes output from the program.
   package mutating func feed(_ bytes: some Sequence<UInt8>) {
     for byte in bytes { take(byte) }
   }
@@ -112,7 +130,7 @@ package struct VirtualTerminal: Sendable {
   // MARK: Parsing
 
   private mutating func take(_ byte: UInt8) {
-    if byte == 24 {  // cancels whatever it is in
+    if byte == 24 {  // CAN aborts any sequence in progress
       parser = .text
       encoded = []
       return
@@ -129,7 +147,11 @@ package struct VirtualTerminal: Sendable {
       }
     case .skipOne: parser = .text
     case .string:
-      if byte == 7 { endString() } else if byte == 27 { parser = .stringEscape } else { string.append(byte) }
+      switch byte {
+      case 7: endString()
+      case 27: parser = .stringEscape
+      default: string.append(byte)
+      }
     case .stringEscape: endString()
     }
   }
@@ -149,7 +171,12 @@ package struct VirtualTerminal: Sendable {
   private mutating func takeText(_ byte: UInt8) {
     if !encoded.isEmpty || byte >= 0x80 {
       encoded.append(byte)
-      let length = encoded[0] >= 0xF0 ? 4 : encoded[0] >= 0xE0 ? 3 : 2
+      let length =
+        switch encoded[0] {
+        case 0xF0...: 4
+        case 0xE0...: 3
+        default: 2
+        }
       guard encoded.count == length else { return }
       for scalar in String(decoding: encoded, as: UTF8.self).unicodeScalars { put(scalar) }
       encoded = []
@@ -205,9 +232,9 @@ package struct VirtualTerminal: Sendable {
     if !moveCursor(command, count, max(1, second)), !edit(command, first, count, second) {
       switch command {
       case "m":
-        // With colons a colour has one part more, which nobody fills: 38:2::255:0:0.
-        let plain = parameters.replacing("8:2::", with: "8;2;").replacing(":", with: ";")
-        setPen(plain.split(separator: ";", omittingEmptySubsequences: false).map { Int($0) ?? 0 })
+        // The colon form has an extra color space field, which is always empty: 38:2::255:0:0.
+        let normalized = parameters.replacing("8:2::", with: "8;2;").replacing(":", with: ";")
+        setPen(normalized.split(separator: ";", omittingEmptySubsequences: false).map { Int($0) ?? 0 })
       case "c":
         wasAsked = true
         if !traits.isSilent { answers += "\u{1B}[?62;22c" }
@@ -219,20 +246,21 @@ package struct VirtualTerminal: Sendable {
     }
   }
 
-  private mutating func setMode(_ mode: String, _ on: Bool) {
-    if on { modesOn.insert(mode) } else { modesOn.remove(mode) }
+  private mutating func setMode(_ mode: String, _ isOn: Bool) {
+    if isOn { modesOn.insert(mode) } else { modesOn.remove(mode) }
     switch mode {
     case "2026":
-      if holdsFrame, !on { wholeFrames += 1 }
-      holdsFrame = on
+      if holdsFrame, !isOn { wholeFrames += 1 }
+      holdsFrame = isOn
     case "1049", "47", "1047":
-      guard on != isAlternate else { return }
-      isAlternate = on
-      if on {
+      guard isOn != isAlternate else { return }
+      isAlternate = isOn
+      if isOn {
         normalScreen = (cells, cursor)
         erase(0..<cells.count)
       } else if let normalScreen {
-        (cells, cursor) = normalScreen
+        cells = normalScreen.cells
+        cursor = normalScreen.cursor
       }
     default: break
     }
@@ -250,6 +278,7 @@ package struct VirtualTerminal: Sendable {
     if cursor.y == bottom { scroll(1) } else { move(toY: cursor.y + 1) }
   }
 
+  /// Executes a cursor movement command. Returns false if `command` isn't one.
   private mutating func moveCursor(_ command: Character, _ count: Int, _ second: Int) -> Bool {
     switch command {
     case "H", "f": move(toX: second - 1, toY: count - 1)
@@ -284,36 +313,41 @@ package struct VirtualTerminal: Sendable {
     for index in range.clamped(to: 0..<cells.count) { cells[index] = erased }
   }
 
-  private mutating func scroll(_ count: Int, from first: Int? = nil) {
-    let first = (first ?? top) * size.width
+  /// Scrolls up by `count` rows, or down if it's negative. `firstRow` defaults to the top of the scroll
+  /// region.
+  private mutating func scroll(_ count: Int, from firstRow: Int? = nil) {
+    let start = (firstRow ?? top) * size.width
     let end = (bottom + 1) * size.width
-    guard first < end else { return }
-    let blank = Array(repeating: erased, count: min(abs(count) * size.width, end - first))
-    let rows = cells[first..<end]
-    let moved = count > 0 ? rows.dropFirst(blank.count) + blank : blank + rows.dropLast(blank.count)
-    cells.replaceSubrange(first..<end, with: moved)
+    guard start < end else { return }
+    let blanks = Array(repeating: erased, count: min(abs(count) * size.width, end - start))
+    let rows = cells[start..<end]
+    let scrolled = count > 0 ? rows.dropFirst(blanks.count) + blanks : blanks + rows.dropLast(blanks.count)
+    cells.replaceSubrange(start..<end, with: scrolled)
   }
 
+  /// Executes a command that erases, inserts or scrolls. Returns false if `command` isn't one.
   private mutating func edit(_ command: Character, _ first: Int, _ count: Int, _ second: Int) -> Bool {
-    let start = cursor.y * size.width
-    let here = start + cursor.x
-    let end = start + size.width
+    let rowStart = cursor.y * size.width
+    let cursorIndex = rowStart + cursor.x
+    let rowEnd = rowStart + size.width
     let width = min(count, size.width - cursor.x)
     switch (command, first) {
-    case ("J", 0): erase(here..<cells.count)
-    case ("J", 1): erase(0..<here + 1)
+    case ("J", 0): erase(cursorIndex..<cells.count)
+    case ("J", 1): erase(0..<cursorIndex + 1)
     case ("J", _): erase(0..<cells.count)
-    case ("K", 0): erase(here..<end)
-    case ("K", 1): erase(start..<here + 1)
-    case ("K", _): erase(start..<end)
-    case ("X", _): erase(here..<here + width)
+    case ("K", 0): erase(cursorIndex..<rowEnd)
+    case ("K", 1): erase(rowStart..<cursorIndex + 1)
+    case ("K", _): erase(rowStart..<rowEnd)
+    case ("X", _): erase(cursorIndex..<cursorIndex + width)
     case ("b", _): for _ in 0..<count { put(lastWritten) }
     case ("@", _):
       cells.replaceSubrange(
-        here..<end, with: Array(repeating: erased, count: width) + cells[here..<end - width])
+        cursorIndex..<rowEnd,
+        with: Array(repeating: erased, count: width) + cells[cursorIndex..<rowEnd - width])
     case ("P", _):
       cells.replaceSubrange(
-        here..<end, with: cells[here + width..<end] + Array(repeating: erased, count: width))
+        cursorIndex..<rowEnd,
+        with: cells[cursorIndex + width..<rowEnd] + Array(repeating: erased, count: width))
     case ("L", _): scroll(-count, from: cursor.y)
     case ("M", _): scroll(count, from: cursor.y)
     case ("S", _): scroll(count)
@@ -327,9 +361,10 @@ package struct VirtualTerminal: Sendable {
     return true
   }
 
+  /// Applies the parameters of an SGR (select graphic rendition) sequence.
   private mutating func setPen(_ values: [Int]) {
-    var rest = (values.isEmpty ? [0] : values)[...]
-    while let value = rest.popFirst() {
+    var remaining = (values.isEmpty ? [0] : values)[...]
+    while let value = remaining.popFirst() {
       switch value {
       case 0: pen = .plain
       case 1: pen.attributes.insert(.bold)
@@ -346,9 +381,13 @@ package struct VirtualTerminal: Sendable {
       case 39: pen.foreground = -1
       case 49: pen.background = -1
       case 38, 48:
-        guard let kind = rest.popFirst(), let colour = Self.colour(kind, &rest) else { return }
-        if value == 38 { pen.foreground = colour } else { pen.background = colour }
-      case 3, 5, 10, 23, 25: break  // italics, blinking, the usual font
+        guard let format = remaining.popFirst(), let color = Self.colour(format, &remaining) else { return }
+        if value == 38 {
+          pen.foreground = color
+        } else {
+          pen.background = color
+        }
+      case 3, 5, 10, 23, 25: break  // italics, blinking, the default font
       default: unknown.append("SGR \(value)")
       }
     }

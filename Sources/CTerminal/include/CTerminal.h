@@ -1,6 +1,6 @@
-// A plain C interface to the terminal: ncurses, signals and the crash guard. A process has
-// only one terminal, so there is no handle. Nothing from curses.h is visible here. Call all functions from
-// one thread; only the crash guard may run on others.
+// A plain C interface to the terminal, covering ncurses, signals and the crash guard. A process has only one
+// terminal, so there is no handle, and nothing from curses.h is exposed. Call every function from the same
+// thread; only the crash guard may run on another.
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
@@ -12,47 +12,48 @@
 typedef enum {
   CT_OPENED,
   CT_NOT_A_TERMINAL,   // standard input or output is a pipe or a file
-  CT_UNKNOWN_TERMINAL, // TERM is not set or not in the terminfo database
-  CT_DUMB_TERMINAL,    // the cursor cannot be moved, so there is no screen
-  CT_SYSTEM_ERROR,     // no file descriptors or memory left
+  CT_UNKNOWN_TERMINAL, // TERM is unset or isn't in the terminfo database
+  CT_DUMB_TERMINAL,    // the terminal can't move its cursor
+  CT_SYSTEM_ERROR,     // out of file descriptors or memory
 } ct_open_result;
 
 typedef struct {
-  const char *log_path; // standard error goes there while the screen is open; NULL: into memory
-  bool monochrome;      // never send a colour, whatever the terminal can do
-  bool unicode;         // look for a UTF-8 locale even when the environment names none
-  bool like_xterm;      // the terminal accepts queries and mouse reports
-  bool asks_modes;      // it also accepts queries for its modes
+  const char *log_path; // receives standard error while the screen is open; NULL buffers it in memory
+  bool monochrome;      // never use color, even if the terminal supports it
+  bool unicode;         // look for a UTF-8 locale even if the environment doesn't specify one
+  bool is_xterm_like;   // the terminal supports queries and mouse reporting
+  bool query_modes;     // it also supports mode queries (DECRQM)
 } ct_options;
 
+/// Switches the terminal to full-screen mode. Does nothing if the screen is already open.
 ct_open_result ct_open(ct_options options);
 
-/// Closes the screen and restores modes, signals and standard error. Then prints what was written to
-/// standard error. Drops the keys that nobody has read, because the shell would take them as a command.
+/// Closes the screen, restores the terminal modes and signal handlers, and prints the captured standard
+/// error. Discards unread input, which the shell would otherwise run as a command.
 void ct_close(void);
 
-/// The terminfo entry that is used because there is none for TERM, or NULL.
-const char *ct_substitute(void);
+/// The terminfo entry used in place of an unknown TERM, or NULL if no fallback was needed.
+const char *ct_fallback_term(void);
 
-/// A type of terminal that this machine knows and that is like TERM, or NULL when it knows none.
-const char *ct_known_terminal(void);
+/// The installed terminfo entry that is closest to TERM, or NULL if there is none.
+const char *ct_suggested_term(void);
 
-/// The number of colours of the terminal: 0, 8, 16, 256 or more.
-int ct_colors(void);
+/// The number of colors that the terminal supports: 0, 8, 16, 256 or more.
+int ct_color_count(void);
 
-/// Whether terminfo says how the terminal reports the mouse.
-bool ct_describes_mouse(void);
+/// Whether the terminfo entry describes mouse reports (kmous).
+bool ct_terminfo_has_mouse(void);
 
-/// The background colour that the terminal answered, as 0xRRGGBB; -1 when it did not answer.
-int32_t ct_background(void);
+/// The terminal's background color as 0xRRGGBB, or -1 if it didn't report one.
+int32_t ct_background_color(void);
 
-/// Whether characters beyond ASCII can be shown (the locale in use is UTF-8).
-bool ct_unicode(void);
+/// Whether the locale is UTF-8, so that non-ASCII characters can be displayed.
+bool ct_supports_unicode(void);
 
-/// Whether the terminal draws box characters two cells wide, as some do for Chinese, Japanese and Korean.
-bool ct_widens(void);
+/// Whether box-drawing characters are two cells wide, as they are in some East Asian configurations.
+bool ct_has_wide_box_characters(void);
 
-void ct_size(int *columns, int *rows);
+void ct_get_size(int *columns, int *rows);
 
 // MARK: Drawing
 
@@ -60,56 +61,58 @@ enum { CT_BOLD = 1, CT_DIM = 2, CT_UNDERLINE = 4, CT_REVERSE = 8 };
 
 typedef struct {
   uint32_t scalar;
-  int16_t foreground, background; // indices of xterm's palette of 256; -1: the default colour
+  int16_t foreground; // an index into xterm's 256-color palette, or -1 for the default color
+  int16_t background; // likewise
   uint32_t attributes;
 } ct_cell;
 
-/// Whether the terminal accepts output now and has received the whole last frame. If not, skip this frame.
-bool ct_writable(void);
+/// Whether the previous frame has been sent in full and the terminal is ready for more. If not, skip a frame.
+bool ct_is_writable(void);
 
-/// Draws `count` cells in `row`, from `column` on. ct_present sends them.
+/// Draws `count` cells in `row`, starting at `column`. Nothing is sent until ct_present.
 void ct_put(int column, int row, const ct_cell *cells, int count);
 
-/// Clears every cell. ct_present sends the change.
+/// Clears every cell. Nothing is sent until ct_present.
 void ct_erase(void);
 
-/// Sets the position of the cursor after the next frame, and whether it is visible.
-void ct_cursor(int column, int row, bool visible);
+/// Sets the cursor's position and visibility for the next frame.
+void ct_set_cursor(int column, int row, bool visible);
 
-/// Sends the changes since the last frame with one write(2). ct_next_event later sends what the terminal
-/// did not accept.
+/// Sends the changes since the previous frame in a single write(2). If the terminal doesn't accept all of it,
+/// ct_next_event sends the rest later.
 void ct_present(void);
 
-/// Makes the next frame clear the terminal and send everything.
+/// Makes the next frame clear the terminal and redraw everything.
 void ct_repaint(void);
 
-/// Turns mouse reports on or off, from the next frame on. They are off while another program
-/// has the terminal.
-void ct_mouse(bool is_on);
+/// Turns mouse reporting on or off, starting with the next frame. It is always off while we are suspended.
+void ct_set_mouse_reporting(bool is_on);
 
-/// Sends `bytes` with the next frame. They must not change what the screen shows.
-void ct_put_aside(const char *bytes, size_t count);
+/// Queues an escape sequence to be sent with the next frame. It must not change what's on screen.
+void ct_queue_sequence(const char *bytes, size_t count);
 
-/// The output of ct_present so far.
+/// Running totals of the output sent to the terminal.
 typedef struct {
-  uint64_t frames, writes, bytes;
-} ct_traffic;
-ct_traffic ct_sent(void);
+  uint64_t frames;
+  uint64_t writes;
+  uint64_t bytes;
+} ct_output_stats;
 
-/// Closes the screen and stops the process group, as Ctrl-Z does. When the process is continued, opens
-/// the screen again.
+ct_output_stats ct_get_output_stats(void);
+
+/// Restores the terminal and stops the process group, like Ctrl-Z. Reopens the screen on resume.
 void ct_suspend(void);
 
 // MARK: Keys and signals
 
 typedef enum {
-  CT_NOTHING,   // timeout
+  CT_NO_EVENT,  // the wait timed out
   CT_CHARACTER, // code: a Unicode scalar, control characters included
   CT_KEY,       // code: a ct_key
   CT_MOUSE,     // code: a ct_mouse_action, at column and row
-  CT_PASTE,     // code: the number of characters that ct_pasted has
-  CT_RESIZED,   // the size may have changed, or the program was continued: draw everything
-  CT_SIGNAL,    // code: SIGTERM, SIGHUP or SIGINT; finish, then call ct_close and exit by that signal
+  CT_PASTE,     // code: the number of characters in ct_pasted_text
+  CT_RESIZED,   // the size may have changed, or the program was resumed; redraw everything
+  CT_SIGNAL,    // code: SIGTERM, SIGHUP or SIGINT; clean up, call ct_close, then re-raise the signal
 } ct_event_kind;
 
 typedef enum {
@@ -118,19 +121,20 @@ typedef enum {
   CT_FUNCTION = 100, // CT_FUNCTION + 1 ... CT_FUNCTION + 12
 } ct_key;
 
-/// The actions of the left button and of the wheel.
+/// What the left mouse button or the wheel did.
 typedef enum { CT_PRESS, CT_DRAG, CT_RELEASE, CT_WHEEL_UP, CT_WHEEL_DOWN } ct_mouse_action;
 
 typedef struct {
   ct_event_kind kind;
   uint32_t code;
-  int32_t column, row; // counted from 0
+  int32_t column; // zero-based
+  int32_t row;    // zero-based
 } ct_event;
 
-/// Waits for the next event, at most for `milliseconds`, or forever when that is negative.
-ct_event ct_next_event(int milliseconds);
+/// Waits up to `timeout_ms` for the next event. A negative timeout waits indefinitely.
+ct_event ct_next_event(int timeout_ms);
 
-/// The characters of the last CT_PASTE, as Unicode scalars. They are valid until the next event. Of a longer
-/// text there are only the first CT_LONGEST_PASTE.
-const uint32_t *ct_pasted(void);
-enum { CT_LONGEST_PASTE = 1 << 18 };
+/// The text of the most recent CT_PASTE as Unicode scalars, truncated to CT_MAX_PASTE_LENGTH. The pointer is
+/// valid until the next event.
+const uint32_t *ct_pasted_text(void);
+enum { CT_MAX_PASTE_LENGTH = 1 << 18 };

@@ -2,13 +2,14 @@ import TUI
 import TestSupport
 import Testing
 
-/// However the program ends, the terminal is as it was: first screen, visible cursor, modes.
+/// However the program exits, it restores the main screen, the cursor and the terminal modes.
 @Suite(.timeLimit(.minutes(10))) struct EndingTests {
-  /// Runs the probe under a shell that prints marks, so that modes can be compared and the shell lives on.
+  /// Runs `command` in a shell that outlives it, with `PROBE` replaced by the probe's path. Returns the shell
+  /// and the terminal modes from before the probe started.
   func underShell(_ command: String) throws -> (Pty, [UInt32]) {
     let program = BuiltProgram.path("terminal-probe")
-    let steps = command.replacing("PROBE", with: program)
-    let script = "set -m; echo before; read go; \(steps); echo ended $?; read go"
+    let commands = command.replacing("PROBE", with: program)
+    let script = "set -m; echo before; read go; \(commands); echo ended $?; read go"
     let shell = try Pty(["/bin/sh", "-c", script], size: Size(120, 40))
     try shell.wait(forText: "before")
     let modes = shell.modes
@@ -26,7 +27,7 @@ import Testing
     #expect(shell.screen.cells.allSatisfy { $0.style == .plain })
   }
 
-  @Test func `leaving by a key restores the terminal`() throws {
+  @Test func `quitting restores the terminal`() throws {
     let (shell, modes) = try underShell("PROBE")
     shell.send("q")
     try shell.wait(forText: "ended 0")
@@ -34,7 +35,7 @@ import Testing
     #expect(shell.screen.text.contains("bye"))
   }
 
-  @Test func `what was written to standard error is kept off the screen and repeated afterwards`() throws {
+  @Test func `standard error is hidden while the screen is open, and printed afterward`() throws {
     let (shell, modes) = try underShell("PROBE")
     shell.send("e")
     try shell.wait(forText: "key e")
@@ -45,7 +46,7 @@ import Testing
     #expect(shell.screen.text.contains("a stray line\nbye"))
   }
 
-  @Test func `the log keeps what was written to standard error`() throws {
+  @Test func `standard error is appended to the log`() throws {
     let log = "/tmp/terminal-probe-\(getpid()).log"
     defer { unlink(log) }
     let (shell, _) = try underShell("echo earlier > \(log); PROBE \(log)")
@@ -56,7 +57,7 @@ import Testing
   }
 
   @Test(arguments: [("t", SIGILL), ("i", SIGILL), ("a", SIGABRT), ("s", SIGSEGV)])
-  func `a crash restores the terminal and its message is read there`(_ key: String, _ signal: Int32) throws {
+  func `a crash restores the terminal and prints its message`(_ key: String, _ signal: Int32) throws {
     let (shell, modes) = try underShell("PROBE")
     shell.send(key)
     try shell.wait(forText: "ended")
@@ -68,7 +69,7 @@ import Testing
   }
 
   @Test(arguments: [SIGTERM, SIGHUP, SIGINT])
-  func `a signal lets the program finish and ends it`(_ number: Int32) throws {
+  func `a signal lets the program clean up before it exits`(_ number: Int32) throws {
     let probe = try startProbe()
     probe.signal(number)
     #expect(try probe.exitStatus() == .killed(by: number))
@@ -77,15 +78,15 @@ import Testing
   }
 
   @Test(arguments: ["exec PROBE", "trap '' HUP; exec PROBE"])
-  func `a window that is closed ends the program`(_ command: String) throws {
-    let steps = command.replacing("PROBE", with: BuiltProgram.path("terminal-probe"))
-    let probe = try Pty(["/bin/sh", "-c", steps])
+  func `closing the window terminates the program`(_ command: String) throws {
+    let commands = command.replacing("PROBE", with: BuiltProgram.path("terminal-probe"))
+    let probe = try Pty(["/bin/sh", "-c", commands])
     try probe.wait(forText: "ready")
     probe.hangUp()
     #expect(try probe.exitStatus() == .killed(by: SIGHUP))
   }
 
-  @Test func `a second SIGTERM ends a program that hangs`() throws {
+  @Test func `a second SIGTERM kills a hung program`() throws {
     let probe = try startProbe()
     let modes = probe.modes
     probe.send("H")
@@ -99,14 +100,14 @@ import Testing
     #expect(probe.modes != modes)
   }
 
-  @Test func `a program whose terminal takes no output can be ended`() throws {
+  @Test func `SIGTERM works while the terminal is stalled`() throws {
     let probe = try startProbe(size: Size(200, 60))
-    for _ in 0..<100 { probe.send("\u{C}") }  // far more output than a terminal holds while nobody reads
+    for _ in 0..<100 { probe.send("\u{C}") }  // redraw until the terminal's buffer overflows
     probe.signal(SIGTERM)
     #expect(try probe.exitStatus(reading: false) == .killed(by: SIGTERM))
   }
 
-  @Test func `ctrl-z gives the terminal to the shell, and fg brings the picture back`() throws {
+  @Test func `Ctrl-Z returns to the shell, and fg redraws the screen`() throws {
     let (shell, modes) = try underShell("PROBE; echo stopped; read go; fg")
     shell.send("\u{1A}")
     try shell.wait(forText: "stopped")
@@ -124,7 +125,7 @@ import Testing
     expectRestored(shell, modes)
   }
 
-  @Test func `a stop that the program did not see is mended when it goes on`() throws {
+  @Test func `the screen is restored after an uncatchable SIGSTOP`() throws {
     let (shell, modes) = try underShell("PROBE; echo stopped; read go; fg")
     let probe = try shell.child()
     kill(probe, SIGSTOP)
@@ -138,7 +139,7 @@ import Testing
     expectRestored(shell, modes)
   }
 
-  @Test func `a stop asked for from outside is the same as ctrl-z`() throws {
+  @Test func `SIGTSTP behaves like Ctrl-Z`() throws {
     let (shell, modes) = try underShell("PROBE; echo stopped; read go; fg")
     kill(try shell.child(), SIGTSTP)
     try shell.wait(forText: "stopped")
@@ -149,7 +150,7 @@ import Testing
     try shell.wait(forText: "ended 0")
   }
 
-  @Test func `a program ended while stopped leaves the shell's terminal alone`() throws {
+  @Test func `killing a suspended program leaves the shell's terminal alone`() throws {
     let (shell, modes) = try underShell("PROBE; echo stopped; kill %1; kill -CONT %1")
     shell.send("\u{1A}")
     try shell.wait(forText: "finished")
@@ -157,8 +158,9 @@ import Testing
   }
 }
 
+/// Opening the screen on missing, unusable and unknown terminals.
 @Suite(.timeLimit(.minutes(10))) struct OpeningTests {
-  @Test func `without a terminal there is no screen and not one byte for it`() throws {
+  @Test func `without a terminal, opening fails and sends no escape sequences`() throws {
     let run = try ProcessRun([BuiltProgram.path("terminal-probe")], environment: ["TERM": "xterm-256color"])
     #expect(run.status == .exited(69))
     #expect(run.output == "no screen: standard input and output are not a terminal\n")
@@ -169,7 +171,7 @@ import Testing
     ("no-such-terminal", "the terminal type 'no-such-terminal' (TERM) is unknown on this machine"),
     ("", "TERM is not set, so the terminal's commands are unknown"),
   ])
-  func `a terminal that cannot have a screen is named`(_ terminal: String, _ reason: String) throws {
+  func `an unusable terminal type is reported`(_ terminal: String, _ reason: String) throws {
     let probe = try Pty(
       [BuiltProgram.path("terminal-probe")], environment: ["TERM": terminal], size: Size(120, 24))
     #expect(try probe.exitStatus() == .exited(69))
@@ -177,7 +179,7 @@ import Testing
     #expect(!probe.received.contains(27))
   }
 
-  @Test func `a newer terminal without a description is used as xterm, and the person is told`() throws {
+  @Test func `an unknown modern terminal falls back to xterm, with a notice`() throws {
     let probe = try startProbe(["TERM": "xterm-ghostty"], size: Size(120, 24))
     probe.send("q")
     #expect(try probe.exitStatus() == .exited(0))

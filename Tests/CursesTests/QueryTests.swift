@@ -2,7 +2,7 @@ import TUI
 import TestSupport
 import Testing
 
-/// What the terminal is asked when the program starts.
+/// The queries sent to the terminal at startup, and the handling of its responses.
 @Suite(.timeLimit(.minutes(10))) struct QuestionTests {
   typealias Traits = VirtualTerminal.Traits
 
@@ -16,11 +16,11 @@ import Testing
       ("rgb:f/8/0", "ff8800"), ("rgba:0000/2b2b/3636/ffff", "2b36"), ("#ffffff", "unknown"),
       ("rgb:ffff/ffff", "unknown"), (nil, "unknown"),
     ] as [(String?, String)])
-  func `the background is what the terminal answers`(_ answer: String?, _ found: String) throws {
-    let probe = try startProbe([:], Traits(background: answer))
+  func `the reported background color is parsed`(_ response: String?, _ expected: String) throws {
+    let probe = try startProbe([:], Traits(background: response))
     try probe.wait(forText: "ready")
     probe.send("b")
-    try probe.wait(forText: "background \(found) ")
+    try probe.wait(forText: "background \(expected) ")
     #expect(probe.screen.row(1).contains(" 1 keys"))
   }
 
@@ -29,27 +29,27 @@ import Testing
     ("tmux-256color", "", true, false), ("screen", "", true, false), ("linux", "", false, false),
     ("vt100", "", false, false),
   ])
-  func `only what a terminal understands is asked`(
-    _ name: String, _ program: String, _ colours: Bool, _ modes: Bool
+  func `a terminal only gets the queries that it supports`(
+    _ name: String, _ program: String, _ queriesColor: Bool, _ queriesModes: Bool
   ) throws {
     let probe = try startProbe(["TERM": name, "TERM_PROGRAM": program], Traits(synchronizes: true))
     try probe.wait(forText: "ready")
     try probe.settle()
-    let sent = String(decoding: probe.received, as: UTF8.self)
-    #expect(sent.contains("]11;?") == colours && sent.contains("[c") == colours)
-    #expect(sent.contains("[?2026$p") == modes)
-    #expect((probe.screen.wholeFrames > 0) == modes)
+    let output = String(decoding: probe.received, as: UTF8.self)
+    #expect(output.contains("]11;?") == queriesColor && output.contains("[c") == queriesColor)
+    #expect(output.contains("[?2026$p") == queriesModes)
+    #expect((probe.screen.wholeFrames > 0) == queriesModes)
   }
 
   @Test(arguments: [false, true])
-  func `box characters that are two cells wide are noticed and not used`(_ isWide: Bool) throws {
+  func `double-width box characters cause a fallback to ASCII`(_ isWide: Bool) throws {
     let probe = try startProbe([:], Traits(isWide: isWide))
     try probe.wait(forText: "ready")
     #expect(probe.screen.text.contains("╭") != isWide)
     #expect(probe.screen.text.contains("+-") == isWide, "\(probe.shown)")
   }
 
-  @Test func `a frame is one whole for a terminal that can wait for its end`() throws {
+  @Test func `each frame is one synchronized update if the terminal supports it`() throws {
     let probe = try startProbe([:], Traits(synchronizes: true))
     try probe.wait(forText: "ready")
     try probe.settle()
@@ -66,23 +66,22 @@ import Testing
   }
 
   @Test(arguments: [false, true])
-  func `what is typed before the screen is there is not lost`(_ isSilent: Bool) throws {
+  func `keys typed during startup aren't lost`(_ isSilent: Bool) throws {
     let probe = try startProbe([:], Traits(background: "rgb:0/0/0", isSilent: isSilent))
-    // Once it is asked, its terminal takes what is typed as it is.
-    try probe.wait(for: "the questions") { $0.wasAsked }
-    for typed in ["x", "é", "\u{1B}[A", "\r", "\u{1B}[<0;5;5M", "→", "-"] { probe.send(typed) }
-    try probe.wait(for: "the last of them") { $0.row(1).contains("key - ") && $0.row(1).contains(" 7 keys") }
+    // The terminal is in raw mode by the time the queries arrive.
+    try probe.wait(for: "the startup queries") { $0.wasAsked }
+    for input in ["x", "é", "\u{1B}[A", "\r", "\u{1B}[<0;5;5M", "→", "-"] { probe.send(input) }
+    try probe.wait(for: "the last key") { $0.row(1).contains("key - ") && $0.row(1).contains(" 7 keys") }
   }
 
-  @Test func `more than a line typed before the screen is there is not lost`() throws {
+  @Test func `a long burst of typing during startup isn't lost`() throws {
     let probe = try startProbe([:], Traits(isSilent: true))
-    try probe.wait(for: "the questions") { $0.wasAsked }
+    try probe.wait(for: "the startup queries") { $0.wasAsked }
     probe.send(String(repeating: "x", count: 1000))
     try probe.wait(forText: "1000 keys")
   }
 
-  @Test func `a terminal that answers nothing is not waited for, and what it says late is swallowed`() throws
-  {
+  @Test func `a silent terminal doesn't delay startup, and late responses are discarded`() throws {
     let probe = try startProbe([:], Traits(isSilent: true))
     let start = ContinuousClock().now
     try probe.wait(forText: "ready", seconds: 1)
@@ -92,9 +91,9 @@ import Testing
     #expect(probe.screen.row(1).contains(" 1 keys"))
   }
 
-  @Test func `an answer cut in two by the end of the patience is swallowed whole`() throws {
+  @Test func `a response that straddles the timeout is discarded entirely`() throws {
     let probe = try startProbe([:], Traits(isSilent: true))
-    try probe.wait(for: "the questions") { $0.wasAsked }
+    try probe.wait(for: "the startup queries") { $0.wasAsked }
     probe.send("\u{1B}]11;rgb:acac/acac")
     try probe.wait(forText: "ready")
     probe.send("/acac\u{1B}\\\u{1B}[?62;22c-")
@@ -102,12 +101,12 @@ import Testing
     #expect(probe.screen.row(1).contains(" 1 keys"), "\(probe.shown)")
   }
 
-  @Test func `a late answer that comes byte by byte runs no command`() throws {
+  @Test func `a late response that arrives byte by byte produces no key presses`() throws {
     let probe = try startProbe([:], Traits(isSilent: true))
     try probe.wait(forText: "ready")
     for byte in "\u{1B}]11;rgb:acac/acac/acac\u{1B}\\\u{1B}[12;40R\u{1B}[?2026;2$y\u{1B}[?62;22c".utf8 {
       probe.send([byte])
-      // Longer than the pieces of a key are apart.
+      // Longer than the 100 ms allowed between the bytes of a key's escape sequence.
       try probe.settle(seconds: 0.12)
     }
     probe.send("-")
@@ -115,7 +114,7 @@ import Testing
     #expect(probe.screen.row(1).contains(" 1 keys"), "\(probe.shown)")
   }
 
-  @Test func `while an answer is awaited, Esc and the keys after it still arrive`() throws {
+  @Test func `Esc and other keys work while responses are outstanding`() throws {
     let probe = try startProbe([:], Traits(isSilent: true))
     try probe.wait(forText: "ready")
     probe.send("\u{1B}")

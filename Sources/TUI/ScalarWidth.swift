@@ -1,7 +1,7 @@
 extension Unicode.Scalar {
-  /// Whether every terminal shows this scalar in exactly one column. This is true for printable ASCII, Latin,
-  /// Greek, Cyrillic, arrows, box drawing, blocks, geometric shapes and braille. It is false for combining
-  /// marks, wide East Asian characters and emoji.
+  /// Whether every terminal displays this scalar in exactly one column. That's true of printable ASCII,
+  /// Latin, Greek, Cyrillic, arrows, box drawing, blocks, geometric shapes and braille, but not of combining
+  /// marks, wide East Asian characters or emoji.
   package var isOneColumn: Bool {
     switch value {
     case 0x20...0x7E: true
