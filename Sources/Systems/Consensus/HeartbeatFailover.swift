@@ -1,20 +1,24 @@
 import Engine
 
-/// A primary with backups that, under `rule majority`, loses no acknowledged write and serves no stale read.
+/// Primary-backup replication with automatic failover.
 ///
-/// The primary takes all writes and sends heartbeats, and a backup that misses them takes over. With
-/// `rule alone`, a backup promotes itself without asking, and the primary acknowledges a write at once: the
-/// classic bug. With `rule majority`, a promotion needs the votes of a majority, and an answer needs a
-/// majority that holds the log. A node replaces its log only by that of a later epoch. It votes only for a
-/// log that is at least as new as its own, by (epoch of the last primary it followed, length). The log also
-/// tells the primary which requests it has carried out. With `dedupe off` it does not look, so a request that
-/// the network doubles is written twice.
+/// The primary handles all requests and sends heartbeats, and a backup takes over when the heartbeats stop.
+/// With `rule alone`, a backup promotes itself unilaterally and the primary acknowledges writes immediately,
+/// which is the classic split-brain bug. With `rule majority`, a backup needs a majority of votes to take
+/// over, and the primary responds only once a majority has its log. Then no acknowledged write is lost and no
+/// read is stale.
 ///
-/// `majority` follows Viewstamped Replication, which picks the newest log among a majority. Refusing to vote
-/// for an older log is Raft's rule instead (Ongaro & Ousterhout, 2014, §5.4.1). `alone` is what two-node
-/// failover scripts do.
+/// A node never replaces its log with one from an earlier epoch, and it votes only for a candidate whose log
+/// is at least as up to date as its own. Logs are compared by the epoch of the primary they came from, then
+/// by length. The primary also uses the log to recognize requests it has already executed. With `dedupe off`
+/// it skips that check, so a request that the network duplicates is written twice.
+///
+/// `majority` follows Viewstamped Replication, with one exception: VR picks the newest log among a majority,
+/// whereas we use Raft's rule of refusing to vote for an older log (Ongaro & Ousterhout, 2014, §5.4.1).
+/// `alone` is what two-node failover scripts do.
 struct HeartbeatFailover: System {
   enum Rule: String, CaseIterable, Sendable { case alone, majority }
+
   var rule = Rule.alone
   var heartbeat = Duration.milliseconds(200)
   var promoteAfter = Duration.milliseconds(600)
@@ -22,6 +26,7 @@ struct HeartbeatFailover: System {
   var dedupe = true
 
   init() {}
+
   static let description = SystemDescription(
     name: "heartbeat-failover", version: 3, title: "Heartbeat failover",
     summary: "n1 is the primary and sends heartbeats. If they stop for long enough, a backup takes over.",
@@ -34,8 +39,10 @@ struct HeartbeatFailover: System {
     clients: [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")],
     examples: ["write cart book", "write cart lamp", "read cart"], epoch: "epoch",
     leader: "primary", strip: "log", firstVoter: 0)
+
   static let latency = Duration.milliseconds(20)
   static let keepsOnlyLastWrite = false
+
   static let parameters: [Parameter<HeartbeatFailover>] = [
     .choice("rule", \.rule, "how a new primary is chosen, and when a write is acknowledged"),
     .time(
@@ -47,17 +54,16 @@ struct HeartbeatFailover: System {
     .flag("persist", \.persist, "whether a restarted node recovers its state from disk"),
     .flag("dedupe", \.dedupe, "whether a retried write is applied only once"),
   ]
+
   static let invariants = [
     Invariant<Server>("each epoch has at most one primary") { servers in
-      var reigns: [Int] = []
-      for index in servers.indices where servers[index].role == .primary {
-        if reigns.contains(servers[index].disk.epoch) { return false }
-        reigns.append(servers[index].disk.epoch)
-      }
-      return true
+      let epochs = servers.filter { $0.role == .primary }.map(\.disk.epoch)
+      return Set(epochs).count == epochs.count
     }
   ]
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+
   static let eventualInvariants = [
     Invariant<Server>("there is one primary, and no election is in progress") { servers in
       servers.count { $0.role == .primary } == 1 && !servers.contains { $0.role == .candidate }
@@ -66,6 +72,7 @@ struct HeartbeatFailover: System {
       servers.allSatisfy { $0.disk.log == servers.first?.disk.log }
     },
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     switch power {
     case .first:
@@ -77,46 +84,66 @@ struct HeartbeatFailover: System {
       return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk(), primary: nil)
     }
   }
+
   func adjust(_ node: inout Server) { node.settings = self }
   func epoch(of node: Server) -> Int? { node.disk.epoch }
+
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    // A running primary serves its own log. If it crashes, a log of the latest epoch will be served.
-    let latest = replicas.compactMap { $0.disk?.logEpoch }.max() ?? 0
+    // A running primary serves its own log. After a failover, a log from the latest epoch takes its place.
+    let latestEpoch = replicas.compactMap { $0.disk?.logEpoch }.max() ?? 0
     var numbers: [Int] = []
     for replica in replicas {
-      guard let disk = replica.disk, replica.process?.role == .primary || disk.logEpoch == latest else {
+      guard let disk = replica.disk, replica.process?.role == .primary || disk.logEpoch == latestEpoch else {
         continue
       }
-      for entry in disk.log { if let number = entry.call { numbers.append(number) } }
+      numbers += disk.log.compactMap(\.call)
     }
     return .numbers(numbers)
   }
-  /// A read returns the list of all values that were written to the key, so this list is empty.
+
+  /// A read returns every value written to the key, so an unwritten key reads as an empty list.
   static func initial(of key: String) -> Value { .list([]) }
 
+  /// A replica, which acts as the primary, a backup or a candidate.
   struct Server: Node {
     typealias Request = KeyValueRequest
+
     enum Role: String, Sendable { case primary, backup, candidate }
+
     enum Message: NamedKinds {
+      /// `count` is the length of the primary's log, and `round` numbers the heartbeats.
       case heartbeat(epoch: Int, count: Int, round: Int)
       case replicate(epoch: Int, index: Int, entry: Entry)
-      /// The whole log of a new primary, or of a primary whose backup lacks entries.
+      /// The primary's entire log, sent after a failover or when a backup has fallen behind.
       case syncLog(epoch: Int, entries: [Entry])
-      /// How many entries of this epoch's log the sender holds; -1 if it does not have that log yet.
+      /// `count` is how many entries of this epoch's log the sender has, or `missingLog`.
       case ack(epoch: Int, count: Int, round: Int)
       case requestVote(epoch: Int, logEpoch: Int, count: Int)
       case vote(epoch: Int)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case heartbeat, promote }
+
+    /// The state that survives a crash, unless `persist` is off.
     struct Disk: Sendable {
       var epoch = 0
-      /// The epoch of the primary from which this log comes.
+      /// The epoch of the primary that this log came from.
       var logEpoch = 0
       var votedFor: NodeID?
       var log: [Entry] = []
     }
-    /// A request that is answered as soon as a majority has confirmed it.
-    private struct Pending: Sendable { let call: CallID, count: Int, round: Int, answer: Value }
+
+    /// A response that's held back until a majority has acknowledged `logLength` entries and heartbeat
+    /// `round`.
+    private struct Pending: Sendable {
+      let call: CallID
+      let count: Int
+      let round: Int
+      let answer: Value
+    }
+
+    /// The entry count that a backup reports when it doesn't have the current epoch's log yet.
+    private static let missingLog = -1
 
     let id: NodeID
     let nodes: [NodeID]
@@ -125,9 +152,11 @@ struct HeartbeatFailover: System {
     private(set) var role: Role
     private var primary: NodeID?
     private var votes: [NodeID] = []
+    /// The number of the latest heartbeat that this node has sent.
     private var round = 0
-    /// On the primary, for each node: how many entries it holds, and the last heartbeat that it answered.
+    /// On the primary: how many entries each node has acknowledged, by node index.
     private var held: [Int]
+    /// On the primary: the latest heartbeat round that each node has acknowledged, by node index.
     private var heard: [Int]
     private var pending: [Pending] = []
 
@@ -138,9 +167,10 @@ struct HeartbeatFailover: System {
       self.disk = disk
       self.primary = primary
       role = primary == id ? .primary : .backup
-      held = nodes.map { _ in primary == id ? 0 : -1 }
+      held = nodes.map { _ in primary == id ? 0 : Self.missingLog }
       heard = nodes.map { _ in 0 }
     }
+
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     private var majority: Int { nodes.count / 2 + 1 }
 
@@ -159,6 +189,7 @@ struct HeartbeatFailover: System {
       },
       NodeField("votes", .int, "how many votes it has, including its own") { .int($0.votes.count) },
     ]
+
     var badge: Badge {
       switch role {
       case .primary: Badge("PRIM", tone: .strong)
@@ -172,51 +203,64 @@ struct HeartbeatFailover: System {
     mutating func start(_ io: inout Effects<Self>) {
       if role == .primary { beat(&io) } else { waitForPrimary(&io) }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .heartbeat: if role == .primary { beat(&io) }
       case .promote: if role != .primary { stand(&io) }
       }
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard role == .primary else {
-        return io.reply(primary.map { .list([.text("ask"), .node($0)]) } ?? .none, to: call, .refused)
+        io.reply(primary.map { .list([.text("ask"), .node($0)]) } ?? .none, to: call, .refused)
+        return
       }
       switch request {
       case .read(let key):
-        let found = disk.log.filter { $0.key == key }.map { Value.text($0.value) }
-        if settings.rule == .alone { return io.reply(.list(found), to: call) }
+        let values = disk.log.filter { $0.key == key }.map { Value.text($0.value) }
+        if settings.rule == .alone {
+          io.reply(.list(values), to: call)
+          return
+        }
         round += 1
-        pending.append(Pending(call: call, count: disk.log.count, round: round, answer: .list(found)))
+        pending.append(Pending(call: call, count: disk.log.count, round: round, answer: .list(values)))
         for peer in peers { io.send(heartbeatNow, to: peer) }
       case .write(let key, let value):
         let index = place(of: Entry(key: key, value: value, call: call.number), &io)
-        if settings.rule == .alone { return io.reply(.none, to: call) }
+        if settings.rule == .alone {
+          io.reply(.none, to: call)
+          return
+        }
         pending.append(Pending(call: call, count: index + 1, round: 0, answer: .none))
       }
       acknowledge(&io)
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .heartbeat(let epoch, let count, let round):
         guard follow(sender, epoch, &io) else { return }
-        let own = disk.logEpoch == epoch ? disk.log.count : -1
-        io.send(.ack(epoch: epoch, count: min(own, count), round: round), to: sender)
+        let storedCount = disk.logEpoch == epoch ? disk.log.count : Self.missingLog
+        io.send(.ack(epoch: epoch, count: min(storedCount, count), round: round), to: sender)
       case .replicate(let epoch, let index, let entry):
         guard follow(sender, epoch, &io) else { return }
         if disk.logEpoch == epoch, index == disk.log.count { disk.log.append(entry) }
-        io.send(
-          .ack(epoch: epoch, count: disk.logEpoch == epoch ? disk.log.count : -1, round: 0), to: sender)
+        let storedCount = disk.logEpoch == epoch ? disk.log.count : Self.missingLog
+        io.send(.ack(epoch: epoch, count: storedCount, round: 0), to: sender)
       case .syncLog(let epoch, let entries):
         guard follow(sender, epoch, &io) else { return }
         adopt(entries, epoch, &io)
         io.send(.ack(epoch: epoch, count: disk.log.count, round: 0), to: sender)
       case .ack(let epoch, let count, let round):
-        if epoch > disk.epoch { return stepDown(epoch, &io) }
+        if epoch > disk.epoch {
+          stepDown(epoch, &io)
+          return
+        }
         guard role == .primary, epoch == disk.epoch else { return }
         held[sender.index] = max(held[sender.index], count)
         heard[sender.index] = max(heard[sender.index], round)
-        if count < disk.log.count, round > 0 || count < 0 {
+        if count < disk.log.count, round > 0 || count == Self.missingLog {
           io.send(.syncLog(epoch: epoch, entries: disk.log), to: sender)
         }
         acknowledge(&io)
@@ -237,8 +281,10 @@ struct HeartbeatFailover: System {
       io.broadcast(heartbeatNow, to: peers)
       io.setTimer(.heartbeat, after: settings.heartbeat)
     }
-    /// Writes an entry to the log and sends it to the backups, unless the same request has done so before.
-    /// Returns its index.
+
+    /// Appends an entry to the log, sends it to the backups and returns its index.
+    ///
+    /// With `dedupe` on, a repeated request only returns the index of its existing entry.
     private mutating func place(of entry: Entry, _ io: inout Effects<Self>) -> Int {
       if settings.dedupe, let index = disk.log.lastIndex(where: { $0.call == entry.call }) { return index }
       disk.log.append(entry)
@@ -246,20 +292,22 @@ struct HeartbeatFailover: System {
       for peer in peers { io.send(.replicate(epoch: disk.epoch, index: index, entry: entry), to: peer) }
       return index
     }
-    /// Answers the requests for which a majority holds the log and has answered a heartbeat since.
+
+    /// Sends each pending response whose log entries and heartbeat round a majority has acknowledged.
     private mutating func acknowledge(_ io: inout Effects<Self>) {
-      pending = pending.filter { item in
-        let agreeing = peers.filter { held[$0.index] >= item.count && heard[$0.index] >= item.round }
-        let isSafe = settings.rule == .alone || agreeing.count + 1 >= majority
-        if isSafe { io.reply(item.answer, to: item.call) }
-        return !isSafe
+      pending = pending.filter { reply in
+        let confirmers = peers.filter { held[$0.index] >= reply.count && heard[$0.index] >= reply.round }
+        let isConfirmed = settings.rule == .alone || confirmers.count + 1 >= majority
+        if isConfirmed { io.reply(reply.answer, to: reply.call) }
+        return !isConfirmed
       }
     }
+
     private mutating func reign(_ io: inout Effects<Self>) {
       role = .primary
       primary = id
       disk.logEpoch = disk.epoch
-      held = nodes.map { _ in -1 }
+      held = nodes.map { _ in Self.missingLog }
       heard = nodes.map { _ in 0 }
       io.cancel(.promote)
       io.note("takes over as primary in epoch \(disk.epoch)")
@@ -269,13 +317,17 @@ struct HeartbeatFailover: System {
 
     // MARK: Backups
 
-    /// Waits for the primary. The first backup waits `promote_after`, the second twice as long, and so on, so
-    /// that no two wait equally long. Without a known primary, the order is that of all nodes.
+    /// Restarts the failover timer.
+    ///
+    /// Timeouts are staggered so that backups don't compete: the first waits `promote_after`, the second
+    /// twice as long, and so on. If the primary is unknown, every node counts as a backup.
     private mutating func waitForPrimary(_ io: inout Effects<Self>) {
-      let heirs = nodes.filter { $0 != primary }
-      let rank = primary == nil ? id.index + 1 : (heirs.firstIndex(of: id) ?? id.index) + 1
+      let backups = nodes.filter { $0 != primary }
+      let rank = primary == nil ? id.index + 1 : (backups.firstIndex(of: id) ?? id.index) + 1
       io.setTimer(.promote, after: settings.promoteAfter * rank)
     }
+
+    /// Starts a new epoch, and either takes over immediately or calls an election.
     private mutating func stand(_ io: inout Effects<Self>) {
       disk.epoch += 1
       disk.votedFor = id
@@ -283,7 +335,8 @@ struct HeartbeatFailover: System {
       primary = nil
       if settings.rule == .alone {
         io.note("gets no heartbeats and promotes itself")
-        return reign(&io)
+        reign(&io)
+        return
       }
       role = .candidate
       io.note("gets no heartbeats and requests votes in epoch \(disk.epoch)")
@@ -291,26 +344,31 @@ struct HeartbeatFailover: System {
         .requestVote(epoch: disk.epoch, logEpoch: disk.logEpoch, count: disk.log.count), to: peers)
       waitForPrimary(&io)
     }
+
     private mutating func answer(
       _ candidate: NodeID, _ epoch: Int, _ logEpoch: Int, _ count: Int, _ io: inout Effects<Self>
     ) {
       if epoch > disk.epoch { stepDown(epoch, &io) }
-      let isAsNew = (logEpoch, count) >= (disk.logEpoch, disk.log.count)
-      guard epoch == disk.epoch, isAsNew, (disk.votedFor ?? candidate) == candidate, role != .primary else {
+      let isUpToDate = (logEpoch, count) >= (disk.logEpoch, disk.log.count)
+      guard epoch == disk.epoch, isUpToDate, (disk.votedFor ?? candidate) == candidate, role != .primary
+      else {
         return
       }
       disk.votedFor = candidate  // one vote per epoch
       waitForPrimary(&io)
       io.send(.vote(epoch: epoch), to: candidate)
     }
-    /// Whether `sender` is the primary to follow. A primary of an older epoch is told the newer epoch.
+
+    /// Follows `sender` as the primary, or returns false if its claim is outdated.
+    ///
+    /// A primary from an older epoch is sent the current epoch, so that it steps down.
     private mutating func follow(_ sender: NodeID, _ epoch: Int, _ io: inout Effects<Self>) -> Bool {
       if epoch < disk.epoch {
-        io.send(.ack(epoch: disk.epoch, count: -1, round: 0), to: sender)
+        io.send(.ack(epoch: disk.epoch, count: Self.missingLog, round: 0), to: sender)
         return false
       }
       if epoch > disk.epoch { stepDown(epoch, &io) }
-      // Only `alone` allows two primaries in one epoch. Then the one with the lower id stays.
+      // Only `rule alone` can produce two primaries in one epoch. The lower ID wins.
       if role == .primary {
         if id < sender { return false }
         stepDown(epoch, &io)
@@ -320,9 +378,10 @@ struct HeartbeatFailover: System {
       waitForPrimary(&io)
       return true
     }
+
     private mutating func stepDown(_ epoch: Int, _ io: inout Effects<Self>) {
-      let reigned = role == .primary
-      if reigned { io.note("steps down: epoch \(epoch) is newer than \(disk.epoch)") }
+      let wasPrimary = role == .primary
+      if wasPrimary { io.note("steps down: epoch \(epoch) is newer than \(disk.epoch)") }
       if epoch > disk.epoch { disk.votedFor = nil }
       disk.epoch = epoch
       role = .backup
@@ -330,15 +389,16 @@ struct HeartbeatFailover: System {
       votes = []
       pending = []
       io.cancel(.heartbeat)
-      // A waiting backup keeps its timer. Otherwise a candidate that cannot win could delay it for ever.
-      if reigned { waitForPrimary(&io) }
+      // A backup keeps its running timer, or a candidate that can't win could postpone failover forever.
+      if wasPrimary { waitForPrimary(&io) }
     }
-    /// Replaces the log by that of the primary, even where their entries differ.
+
+    /// Replaces the local log with the primary's, discarding any entries that the primary doesn't have.
     private mutating func adopt(_ entries: [Entry], _ epoch: Int, _ io: inout Effects<Self>) {
-      if disk.logEpoch == epoch, entries.count < disk.log.count { return }  // an older log that arrived late
-      let dropped = disk.log.filter { !entries.contains($0) }
-      if !dropped.isEmpty {
-        io.note("discards \(dropped.map(\.text).joined(separator: ", ")) to match the primary's log")
+      if disk.logEpoch == epoch, entries.count < disk.log.count { return }  // a delayed, outdated copy
+      let discardedEntries = disk.log.filter { !entries.contains($0) }
+      if !discardedEntries.isEmpty {
+        io.note("discards \(discardedEntries.map(\.text).joined(separator: ", ")) to match the primary's log")
       }
       disk.log = entries
       disk.logEpoch = epoch

@@ -1,25 +1,30 @@
 import Engine
 
-/// Several proposers want different values, and the acceptors choose at most one of them, for good.
+/// Single-decree Paxos: proposers compete, and the acceptors choose at most one value, permanently.
 ///
-/// The first two nodes propose, all others accept. A value is chosen when a majority of the acceptors has
-/// accepted it in the same ballot. A proposer asks all acceptors for a promise first. An acceptor promises to
-/// ignore all lower ballots, and tells what it has accepted last. When a majority has promised, the proposer
-/// asks them to accept a value. This must be the newest value that it was told; only if it was told none, it
-/// may propose its own. When too many refuse, it begins a higher ballot, at once or after a random time.
-/// With `adopt off`, a proposer always proposes its own value. With `persists accepted`, an acceptor forgets
-/// its promise in a crash; with `persists nothing`, also what it has accepted. These are the classic bugs.
+/// The first two nodes are proposers and the rest are acceptors. A value is chosen once a majority of
+/// acceptors has accepted it in the same ballot. In phase 1, a proposer asks the acceptors to promise to
+/// ignore lower ballots, and each promise reports the last proposal that the acceptor accepted. With promises
+/// from a majority, the proposer starts phase 2 and asks them to accept a value. It must use the value of the
+/// highest-ballot proposal reported, and may use its own only if there was none. If too many acceptors reject
+/// the ballot, it tries a higher one, either immediately or after a random backoff.
 ///
-/// The two phases and the rules P1a and P2c are from §2.2 and §2.5 of "Paxos Made Simple".
+/// Three settings turn on classic bugs. With `adopt off`, a proposer always proposes its own value. With
+/// `persists accepted`, an acceptor forgets its promise in a crash, and with `persists nothing` it also
+/// forgets what it accepted.
+///
+/// The two phases and the invariants P1a and P2c come from §2.2 and §2.5 of "Paxos Made Simple".
 struct Synod: System {
-  /// What is on the disk of an acceptor after a crash.
+  /// How much of an acceptor's state survives a crash.
   enum Memory: String, CaseIterable, Sendable { case all, accepted, nothing }
+
   var adopt = true
   var persists = Memory.all
   var backoff = Duration.zero
   var retry = Duration.milliseconds(500)
 
   init() {}
+
   static let description = SystemDescription(
     name: "synod", version: 2, title: "Single-decree Paxos",
     summary: "p1 and p2 propose different values, and acceptors a1, a2 and a3 use Paxos to choose one.",
@@ -30,7 +35,9 @@ struct Synod: System {
     leftOut: "separate learner nodes, and choosing more than one value (Multi-Paxos)",
     shape: .tiers, nodes: ["p1", "p2", "a1", "a2", "a3"], examples: ["propose mia", "propose tom"],
     epoch: "ballot", firstVoter: 2)
+
   static let latency = Duration.milliseconds(50)
+
   static let parameters: [Parameter<Self>] = [
     .flag("adopt", \.adopt, "whether a proposer adopts the highest-ballot accepted value it hears about"),
     .choice(
@@ -43,6 +50,7 @@ struct Synod: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(3_600)),
       "how long a proposer waits before retrying acceptors that haven't replied"),
   ]
+
   static let tables: [Table<Self>] = [
     Table(
       "decisions", "every ballot whose value a majority of acceptors accepted",
@@ -52,6 +60,7 @@ struct Synod: System {
       return decisions(records, majority: records.count / 2 + 1).map { [.int($0.ballot), .text($0.value)] }
     }
   ]
+
   static let invariants = [
     Invariant<Server>("at most one value is chosen") { servers in
       guard let majority = servers.first?.majority else { return true }
@@ -63,29 +72,33 @@ struct Synod: System {
       return values.allSatisfy { $0 == values[0] }
     },
   ]
+
   static let eventualInvariants = [
     Invariant<Server>("every proposer learns the chosen value") { servers in
       servers.allSatisfy { !$0.isWaiting }
     }
   ]
+
   static let settling = Duration.seconds(3)
 
   private static let proposers = 2
-  /// The ballots that a majority has accepted, in their order.
+
+  /// Returns the proposals that a majority has accepted, in ballot order.
   ///
-  /// - Parameter records: for each acceptor, all proposals that it has accepted.
+  /// - Parameter records: For each acceptor, every proposal it has ever accepted.
   private static func decisions(_ records: [[Proposal]], majority: Int) -> [Proposal] {
-    var found: [Proposal] = []
+    var chosenProposals: [Proposal] = []
     for record in records {
-      for proposal in record where !found.contains(proposal) {
-        if records.count(where: { $0.contains(proposal) }) >= majority { found.append(proposal) }
+      for proposal in record where !chosenProposals.contains(proposal) {
+        if records.count(where: { $0.contains(proposal) }) >= majority { chosenProposals.append(proposal) }
       }
     }
-    return found.sorted { $0.ballot < $1.ballot }
+    return chosenProposals.sorted { $0.ballot < $1.ballot }
   }
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk()
-    if case .restart(let kept) = power { disk = kept }
+    if case .restart(let savedDisk) = power { disk = savedDisk }
     let isAcceptor = id.index >= Self.proposers
     if isAcceptor, persists != .all { disk.ballot = 0 }
     if isAcceptor, persists == .nothing { disk.accepted = nil }
@@ -93,48 +106,59 @@ struct Synod: System {
       id: id, proposers: Array(nodes.prefix(Self.proposers)),
       acceptors: Array(nodes.dropFirst(Self.proposers)), settings: self, disk: disk)
   }
+
   func adjust(_ node: inout Server) { node.settings = self }
   func epoch(of node: Server) -> Int? { node.disk.ballot }
 
-  /// A ballot with the value that is proposed in it.
+  /// A ballot number and the value proposed in that ballot.
   struct Proposal: Equatable, Sendable, CustomStringConvertible {
     let ballot: Int
     let value: String
     var description: String { "\(ballot):\(value)" }
   }
 
+  /// A client's request to get a value chosen.
   enum Request: ClientRequest {
     case propose(String)
+
     static var usages: [Usage] {
       [Usage("propose", ["VALUE"], "asks a proposer to propose this value; returns the chosen value")]
     }
+
     init?(words: [Word]) {
       guard words.count == 2, words[0].text == "propose" else { return nil }
       self = .propose(words[1].text)
     }
+
     var effect: Operation.Effect { .none }
     var key: String? { nil }
     var input: Value? { nil }
   }
 
+  /// A proposer or an acceptor.
   struct Server: Node {
     typealias Request = Synod.Request
+
     enum Message: NamedKinds {
       case prepare(ballot: Int)
-      /// The acceptor ignores lower ballots from now on, and has accepted this proposal last.
+      /// The acceptor will ignore lower ballots from now on. `accepted` is the last proposal it accepted.
       case promise(accepted: Proposal?, ballot: Int)
       case accept(Proposal)
       case accepted(Proposal)
-      /// The acceptor has promised a higher ballot than the one it was asked about.
+      /// The acceptor has already promised a higher ballot.
       case reject(ballot: Int, promised: Int)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case retry, backoff }
+
+    /// The state that survives a crash.
     struct Disk: Sendable, Readable {
-      /// The last ballot of a proposer, so that it uses none twice; what an acceptor has promised.
+      /// On a proposer, its latest ballot, so that it never reuses one. On an acceptor, the promised ballot.
       fileprivate(set) var ballot = 0
       fileprivate(set) var accepted: Proposal?
-      /// Everything that an acceptor has ever accepted. The protocol does not read it; checks do.
+      /// Every proposal that an acceptor has ever accepted. Only the checks read this, not the protocol.
       fileprivate var record: [Proposal] = []
+
       var fields: [Field] {
         [
           Field(name: "ballot", value: .int(ballot)),
@@ -142,7 +166,8 @@ struct Synod: System {
         ]
       }
     }
-    /// What a proposer does in its ballot.
+
+    /// How far a proposer has gotten in its current ballot.
     private enum Phase: Sendable { case none, prepare, accept(Proposal) }
 
     let id: NodeID
@@ -150,14 +175,18 @@ struct Synod: System {
     let acceptors: [NodeID]
     fileprivate(set) var settings: Synod
     private(set) var disk: Disk
+    /// The value that the first client asked this proposer for.
     private var wish: String?
+    /// The client requests that are waiting for a decision.
     private var calls: [CallID] = []
     private var phase = Phase.none
-    /// The acceptors that have agreed in this phase, and the newest proposal that they told.
+    /// The acceptors that have promised or accepted in the current phase.
     private var agreed: [NodeID] = []
+    /// The highest-ballot proposal reported in the promises so far.
     private var newest: Proposal?
-    /// The acceptors that have refused this ballot, and the highest ballot that any of them spoke of.
+    /// The acceptors that have rejected the current ballot.
     private var refusing: [NodeID] = []
+    /// The highest ballot reported in any rejection.
     private var highest = 0
     fileprivate private(set) var decision: String?
 
@@ -168,6 +197,7 @@ struct Synod: System {
       self.settings = settings
       self.disk = disk
     }
+
     fileprivate var majority: Int { acceptors.count / 2 + 1 }
     fileprivate var isWaiting: Bool { wish != nil && decision == nil }
 
@@ -188,19 +218,27 @@ struct Synod: System {
         $0.decision.map(Value.text) ?? .none
       },
     ]
+
     var badge: Badge {
-      Badge(String(badgeText.prefix(5)), tone: isWaiting ? .waiting : decision == nil ? .plain : .strong)
+      let label = String(badgeText.prefix(5))
+      if isWaiting { return Badge(label, tone: .waiting) }
+      return Badge(label, tone: decision == nil ? .plain : .strong)
     }
+
+    /// The proposal that this node is asking acceptors to accept, or nil outside phase 2.
     private var proposal: Proposal? { if case .accept(let proposal) = phase { proposal } else { nil } }
-    /// `1:red` was accepted, `red?` is proposed, and `=red` is known to be chosen.
+
+    /// `=red` if red is known to be chosen, `1:red` if it was accepted in ballot 1, `red?` if it's proposed.
     private var badgeText: String {
       if let decision { return "=\(decision)" }
-      return disk.accepted.map { "\($0)" } ?? proposal.map { "\($0.value)?" } ?? ""
+      if let accepted = disk.accepted { return "\(accepted)" }
+      if let proposal { return "\(proposal.value)?" }
+      return ""
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .prepare(let ballot): promise(ballot, to: sender, &io)
+      case .prepare(let ballot): promise(ballot, from: sender, &io)
       case .accept(let proposal): accept(proposal, from: sender, &io)
       case .promise(let accepted, let ballot):
         guard case .prepare = phase, ballot == disk.ballot else { return }
@@ -219,20 +257,28 @@ struct Synod: System {
 
     // MARK: Acceptors
 
-    private mutating func promise(_ ballot: Int, to proposer: NodeID, _ io: inout Effects<Self>) {
-      guard ballot >= disk.ballot else { return refuse(ballot, to: proposer, &io) }
+    private mutating func promise(_ ballot: Int, from proposer: NodeID, _ io: inout Effects<Self>) {
+      guard ballot >= disk.ballot else {
+        refuse(ballot, to: proposer, &io)
+        return
+      }
       disk.ballot = ballot
       io.send(.promise(accepted: disk.accepted, ballot: ballot), to: proposer)
     }
+
     private mutating func accept(
       _ proposal: Proposal, from proposer: NodeID, _ io: inout Effects<Self>
     ) {
-      guard proposal.ballot >= disk.ballot else { return refuse(proposal.ballot, to: proposer, &io) }  // P1a
+      guard proposal.ballot >= disk.ballot else {  // P1a
+        refuse(proposal.ballot, to: proposer, &io)
+        return
+      }
       disk.ballot = proposal.ballot
       disk.accepted = proposal
       if !disk.record.contains(proposal) { disk.record.append(proposal) }
       io.send(.accepted(proposal), to: proposer)
     }
+
     private func refuse(_ ballot: Int, to proposer: NodeID, _ io: inout Effects<Self>) {
       io.note("rejects ballot \(ballot): it has already promised ballot \(disk.ballot)")
       io.send(.reject(ballot: ballot, promised: disk.ballot), to: proposer)
@@ -242,58 +288,81 @@ struct Synod: System {
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard proposers.contains(id), case .propose(let value) = request else {
-        return io.reply(.none, to: call, .refused)
+        io.reply(.none, to: call, .refused)
+        return
       }
-      if let decision { return io.reply(.text(decision), to: call) }
+      if let decision {
+        io.reply(.text(decision), to: call)
+        return
+      }
       calls.append(call)
       if wish != nil { return }
       wish = value
       begin(&io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .backoff: begin(&io)
-      // Those that are silent may be down, and then the others are needed.
-      case .retry: if refusing.isEmpty { ask(&io) } else { giveUp(&io) }
+      case .retry:
+        // The silent acceptors may be down, and then only a higher ballot can win over those that rejected.
+        if refusing.isEmpty { ask(&io) } else { giveUp(&io) }
       }
     }
-    /// Begins a ballot above all that it knows of. The first proposer has the odd ones.
+
+    /// Starts phase 1 with a ballot higher than any this node has seen.
+    ///
+    /// Proposers never share a ballot number: the first uses the odd ones and the second the even ones.
     private mutating func begin(_ io: inout Effects<Self>) {
-      let ballot = max(disk.ballot, highest)
-      let first = (proposers.firstIndex(of: id) ?? 0) + 1
-      let count = proposers.count
-      disk.ballot = ballot < first ? first : first + ((ballot - first) / count + 1) * count
+      let latestBallot = max(disk.ballot, highest)
+      let firstBallot = (proposers.firstIndex(of: id) ?? 0) + 1
+      if latestBallot < firstBallot {
+        disk.ballot = firstBallot
+      } else {
+        let attempts = (latestBallot - firstBallot) / proposers.count + 1
+        disk.ballot = firstBallot + attempts * proposers.count
+      }
       phase = .prepare
       agreed = []
       refusing = []
       newest = nil
       ask(&io)
     }
-    /// Asks the acceptors that have not agreed in this phase. Messages can be lost, so it does so again.
+
+    /// Sends the current phase's request to each acceptor that hasn't agreed yet, and schedules a retry in
+    /// case messages are lost.
     private func ask(_ io: inout Effects<Self>) {
-      let silent = acceptors.filter { !agreed.contains($0) }
+      let recipients = acceptors.filter { !agreed.contains($0) }
       switch phase {
       case .none: return
-      case .prepare: io.broadcast(.prepare(ballot: disk.ballot), to: silent)
-      case .accept(let proposal): io.broadcast(.accept(proposal), to: silent)
+      case .prepare: io.broadcast(.prepare(ballot: disk.ballot), to: recipients)
+      case .accept(let proposal): io.broadcast(.accept(proposal), to: recipients)
       }
       io.setTimer(.retry, after: settings.retry)
     }
+
     private mutating func hear(of proposal: Proposal?) {
       if let proposal, proposal.ballot > newest?.ballot ?? 0 { newest = proposal }
     }
+
+    /// Records an acceptor's promise or acceptance, and moves on once a majority has agreed.
     private mutating func count(_ acceptor: NodeID, _ io: inout Effects<Self>) {
       if !agreed.contains(acceptor) { agreed.append(acceptor) }
       guard agreed.count >= majority else { return }
-      if case .accept(let proposal) = phase { return learn(proposal.value, &io) }
-      guard let value = settings.adopt ? newest?.value ?? wish : wish else { return }  // P2c
-      if let newest, value != wish {
-        io.note("adopts \(value): \(newest) is the highest-ballot proposal in the promises")
+      if case .accept(let proposal) = phase {
+        learn(proposal.value, &io)
+        return
+      }
+      let adoptedValue = settings.adopt ? newest?.value : nil  // P2c
+      guard let value = adoptedValue ?? wish else { return }
+      if let proposal = newest, value != wish {
+        io.note("adopts \(value): \(proposal) is the highest-ballot proposal in the promises")
       }
       phase = .accept(Proposal(ballot: disk.ballot, value: value))
       agreed = []
       ask(&io)
     }
+
     private mutating func learn(_ value: String, _ io: inout Effects<Self>) {
       decision = value
       phase = .none
@@ -302,10 +371,14 @@ struct Synod: System {
       for call in calls { io.reply(.text(value), to: call) }
       calls = []
     }
-    /// Gives up a ballot that was refused, and begins a higher one.
+
+    /// Abandons a rejected ballot and starts a higher one, after a random backoff if one is configured.
     private mutating func giveUp(_ io: inout Effects<Self>) {
       if case .none = phase { return }
-      if settings.backoff == .zero { return begin(&io) }
+      if settings.backoff == .zero {
+        begin(&io)
+        return
+      }
       phase = .none
       io.cancel(.retry)
       io.setTimer(.backoff, after: io.random.duration(.zero...settings.backoff))

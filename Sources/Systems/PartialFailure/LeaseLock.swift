@@ -1,20 +1,21 @@
 import Engine
 
-/// Workers add lines to one file. A lock with a lease lets in one worker at a time, and storage refuses a
-/// worker whose lease is over.
+/// Workers append to a shared file, protected by a leased lock and fencing tokens.
 ///
-/// A worker takes the lock, reads the file, adds its line to its copy, looks whether its lease still runs,
-/// and writes the whole copy back. It can be paused between the look and the write. Then its lease ends,
-/// another worker takes the lock, and both believe that they hold it.
-/// So each lease has a number, its fencing token, which is larger than all before. With `fencing all`,
-/// storage refuses reads and writes with a smaller token than it has seen. With `fencing writes`, it checks
-/// only writes: one that arrives between the next holder's read and write is accepted, and then lost.
-/// With `fencing off`, it takes everything: the classic bug.
+/// A worker acquires the lock, reads the file, appends a line to its copy, checks that its lease is still
+/// valid and writes the whole copy back. If it's paused between the check and the write, its lease can expire
+/// and another worker can acquire the lock, so that both believe they hold it.
 ///
-/// As in Gray & Cheriton, a worker counts its lease from the moment it asked, and a lock service that was
-/// down waits out a whole lease. The tokens are Chubby's sequencers (§2.4).
+/// To guard against that, each lease comes with a fencing token, a number that increases with every grant.
+/// With `fencing all`, storage rejects any read or write whose token is lower than the highest it has seen.
+/// With `fencing writes` it checks only writes, so a stale write that arrives between the next holder's read
+/// and write is accepted and then lost. With `fencing off` it accepts everything, which is the classic bug.
+///
+/// As in Gray & Cheriton, a worker measures its lease from the moment it sent the request, and a restarted
+/// lock service waits out a full lease. The tokens correspond to Chubby's sequencers (§2.4).
 struct LeaseLock: System {
   enum Fencing: String, CaseIterable, Sendable { case off, writes, all }
+
   var fencing = Fencing.all
   var lease = Duration.seconds(3)
   var edit = Duration.milliseconds(100)
@@ -22,6 +23,7 @@ struct LeaseLock: System {
   var retry = Duration.milliseconds(500)
 
   init() {}
+
   static let description = SystemDescription(
     name: "lease-lock", version: 3, title: "Leases and fencing tokens",
     summary: "worker1 and worker2 append to a shared file. Each may write only while it holds the lease.",
@@ -34,7 +36,9 @@ struct LeaseLock: System {
     leftOut: "replication of the lock service and the storage server, and lease renewal",
     shape: .ring, nodes: ["worker1", "lock", "worker2", "storage"],
     examples: ["add nuts", "add aspirin", "read"])
+
   static let keepsOnlyLastWrite = false
+
   static let parameters: [Parameter<LeaseLock>] = [
     .choice("fencing", \.fencing, "which requests storage rejects if their fencing token is stale"),
     .time("lease", \.lease, .milliseconds(100)...(.seconds(600)), "how long a worker may hold the lock"),
@@ -48,6 +52,7 @@ struct LeaseLock: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a worker waits for a reply before retrying"),
   ]
+
   static let tables: [Table<LeaseLock>] = [
     Table(
       "writes", "every write that has reached storage, oldest first",
@@ -62,32 +67,43 @@ struct LeaseLock: System {
       }
     }
   ]
+
   static let invariants = [
-    Invariant<Participant>("no two workers have the same token") { all in
-      let tokens = all.filter(\.holds).map(\.token)
+    Invariant<Participant>("no two workers have the same token") { participants in
+      let tokens = participants.filter(\.holds).map(\.token)
       return Set(tokens).count == tokens.count
     },
-    Invariant<Participant>("storage never accepts a write with a stale token") { all in
-      all.allSatisfy { $0.disk.writes.last.map { !$0.isApplied || $0.token >= $0.highest } ?? true }
+    Invariant<Participant>("storage never accepts a write with a stale token") { participants in
+      participants.allSatisfy { participant in
+        guard let write = participant.disk.writes.last, write.isApplied else { return true }
+        return write.token >= write.highest
+      }
     },
   ]
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+
   static let eventualInvariants = [
-    Invariant<Participant>("no worker is left waiting, and the lock is free") { all in
-      all.allSatisfy { $0.jobs.isEmpty && $0.disk.holder == nil }
+    Invariant<Participant>("no worker is left waiting, and the lock is free") { participants in
+      participants.allSatisfy { $0.jobs.isEmpty && $0.disk.holder == nil }
     }
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Participant.Disk>) -> Participant {
-    let disk = if case .restart(let kept) = power { kept } else { Participant.Disk() }
+    let disk = if case .restart(let savedDisk) = power { savedDisk } else { Participant.Disk() }
     return Participant(id: id, nodes: nodes, settings: self, disk: disk)
   }
+
   func adjust(_ node: inout Participant) { node.settings = self }
+
   func survivingWrites(in replicas: [Replica<Participant>]) -> SurvivingWrites {
     .numbers(replicas.last?.disk?.lines.map(\.call) ?? [])
   }
-  /// A read returns all lines, so this list is empty.
+
+  /// A read returns the file's lines, and the file starts out empty.
   static func initial(of key: String) -> Value { .list([]) }
 
+  /// A client's request to append a line or to read the file.
   enum Request: ClientRequest {
     case add(String)
     case read
@@ -98,6 +114,7 @@ struct LeaseLock: System {
         Usage("read", [], "returns the file's lines"),
       ]
     }
+
     init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("add", 2): self = .add(words[1].text)
@@ -105,25 +122,28 @@ struct LeaseLock: System {
       default: return nil
       }
     }
+
     var effect: Operation.Effect { if case .add = self { .write } else { .read } }
     var key: String? { "file" }
     var input: Value? { if case .add(let line) = self { .text(line) } else { nil } }
   }
+
   /// A line of the file.
   struct Line: Equatable, Sendable, CustomStringConvertible {
     let text: String
-    /// The number of the operation that added it, so that no line is added twice.
+    /// The number of the operation that added the line, so that a retry doesn't add it twice.
     let call: Int
     var description: String { text }
   }
 }
 
 extension LeaseLock {
-  /// A worker, the lock service, which is the second node, or the storage server, which is the last.
+  /// A worker, the lock service (the second node) or the storage server (the last node).
   struct Participant: Node {
     typealias Request = LeaseLock.Request
+
     enum Message: NamedKinds {
-      /// Asks for the lock. `at` is the time on the worker's clock; the grant brings it back.
+      /// Requests the lock. `at` is the time on the worker's clock, which the grant echoes.
       case acquire(at: Instant)
       case grant(token: Int, at: Instant)
       case release(token: Int)
@@ -131,25 +151,32 @@ extension LeaseLock {
       case lines([Line], token: Int)
       case write([Line], token: Int)
       case written(token: Int)
-      /// Storage has seen a larger token than this one.
+      /// Storage rejected the request, because it has already seen a higher token.
       case stale(token: Int)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case edit, save, retry, lease }
+
+    /// The steps of a worker's job. `saving` is the gap between checking the lease and sending the write.
     enum Step: String, CaseIterable, Sendable { case idle, acquiring, reading, editing, saving, writing }
+
     /// A write that has reached storage.
     struct Write: Equatable, Sendable {
       let worker: NodeID
       let token: Int
+      /// The highest token that storage had seen before this write.
       let highest: Int
       let isApplied: Bool
     }
-    /// What the lock service and storage must not forget. Workers keep nothing.
+
+    /// The persistent state of the lock service and the storage server. Workers persist nothing.
     struct Disk: Sendable, Readable {
-      /// The last token that the lock gave, or the largest that storage has seen.
+      /// The last token that the lock service issued, or the highest that storage has seen.
       var token = 0
       var holder: NodeID?
       var lines: [Line] = []
       var writes: [Write] = []
+
       var fields: [Field] {
         if token == 0 { return [] }
         let rows = writes.suffix(8).map { write -> [Value] in
@@ -166,8 +193,14 @@ extension LeaseLock {
         ]
       }
     }
+
     fileprivate enum Role { case worker, lock, storage }
-    fileprivate struct Job: Sendable { let line: Line, call: CallID }
+
+    /// A line that a client has asked a worker to append.
+    fileprivate struct Job: Sendable {
+      let line: Line
+      let call: CallID
+    }
 
     private let role: Role
     private let nodes: [NodeID]
@@ -175,24 +208,33 @@ extension LeaseLock {
     private let storage: NodeID
     fileprivate(set) var settings: LeaseLock
     private(set) var disk: Disk
-    /// What a worker has to do; it is busy with the first.
+    /// A worker's queue. The first job is the one in progress.
     fileprivate private(set) var jobs: [Job] = []
     private var step = Step.idle
-    /// The token that the worker uses, and the last one that it was given.
+    /// The token of the lease that the worker is using.
     fileprivate private(set) var token = 0
+    /// The highest token that the worker has been granted. It exceeds `token` if a retry was granted too.
     private var granted = 0
-    /// When the worker's lease ends, by its own clock.
+    /// When the worker's lease expires, according to its own clock.
     private var end = Instant.zero
     private var copy: [Line] = []
 
     init(id: NodeID, nodes: [NodeID], settings: LeaseLock, disk: Disk) {
       lock = nodes[min(1, nodes.count - 1)]
       storage = nodes[nodes.count - 1]
-      role = id == storage ? .storage : id == lock ? .lock : .worker
+      if id == storage {
+        role = .storage
+      } else if id == lock {
+        role = .lock
+      } else {
+        role = .worker
+      }
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
     }
+
+    /// Whether this worker believes that it holds the lock.
     fileprivate var holds: Bool { [.reading, .editing, .saving, .writing].contains(step) }
 
     static let fields: [NodeField<Participant>] = [
@@ -217,16 +259,24 @@ extension LeaseLock {
         "on the lock service: the current leaseholder"
       ) { $0.disk.holder.map(Value.node) ?? .none },
     ]
+
     var badge: Badge {
-      holds ? Badge("HOLD", tone: .strong) : step == .acquiring ? Badge("WAIT", tone: .waiting) : Badge()
+      if holds { return Badge("HOLD", tone: .strong) }
+      return step == .acquiring ? Badge("WAIT", tone: .waiting) : Badge()
     }
-    private var shownToken: Int { role == .worker ? (holds ? token : 0) : disk.token }
+
+    private var shownToken: Int {
+      guard role == .worker else { return disk.token }
+      return holds ? token : 0
+    }
+
     private var shownLines: Value { .list((role == .storage ? disk.lines : copy).map { .text($0.text) }) }
 
     mutating func start(_ io: inout Effects<Self>) {
-      // Nobody knows how long the lease still runs that was given before the crash.
+      // There's no telling how much is left of a lease granted before the crash, so wait out a full one.
       if disk.holder != nil { io.setTimer(.lease, after: settings.lease) }
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch (request, role) {
       case (.read, .storage): io.reply(.list(disk.lines.map { .text($0.text) }), to: call)
@@ -238,6 +288,7 @@ extension LeaseLock {
       case (.add, _): io.reply(.list([.text("ask"), .node(nodes[0])]), to: call, .refused)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .acquire(let time): give(sender, time, &io)
@@ -246,7 +297,10 @@ extension LeaseLock {
         disk.holder = nil
         io.cancel(.lease)
       case .fetch(let token):
-        if isStale(token, isWrite: false) { return io.send(.stale(token: token), to: sender) }
+        if isStale(token, isWrite: false) {
+          io.send(.stale(token: token), to: sender)
+          return
+        }
         io.send(.lines(disk.lines, token: token), to: sender)
       case .write(let lines, let token): take(lines, token, from: sender, &io)
       case .grant(let token, let time): accept(token, time, &io)
@@ -260,6 +314,7 @@ extension LeaseLock {
         ask(&io)
       }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch (timer, step) {
       case (.lease, _):
@@ -278,7 +333,7 @@ extension LeaseLock {
   }
 }
 
-// MARK: - A worker
+// MARK: - Workers
 
 extension LeaseLock.Participant {
   private mutating func ask(_ io: inout Effects<Self>) {
@@ -287,41 +342,52 @@ extension LeaseLock.Participant {
     io.send(.acquire(at: io.monotonic), to: lock)
     io.setTimer(.retry, after: settings.retry)
   }
-  private mutating func accept(_ token: Int, _ time: Instant, _ io: inout Effects<Self>) {
+
+  private mutating func accept(_ token: Int, _ requestTime: Instant, _ io: inout Effects<Self>) {
     granted = max(granted, token)
     switch step {
     case .idle: io.send(.release(token: token), to: lock)
     case .acquiring:
       self.token = token
-      end = time + settings.lease  // counted from the question (Leases)
+      end = requestTime + settings.lease  // measured from the request (Gray & Cheriton)
       fetch(&io)
     default: break
     }
   }
+
   private mutating func fetch(_ io: inout Effects<Self>) {
     step = .reading
     io.send(.fetch(token: token), to: storage)
     io.setTimer(.retry, after: settings.retry)
   }
+
+  /// Appends the current job's line to a copy of the file.
   private mutating func change(_ lines: [LeaseLock.Line], _ io: inout Effects<Self>) {
     guard let line = jobs.first?.line else { return }
-    // An earlier write of this line may have been taken, though the worker heard nothing of it.
-    if lines.contains(where: { $0.call == line.call }) { return finish(&io) }
+    // An earlier write may have succeeded even though the worker never got the acknowledgment.
+    if lines.contains(where: { $0.call == line.call }) {
+      finish(&io)
+      return
+    }
     step = .editing
     copy = lines + [line]
     io.cancel(.retry)
     io.setTimer(.edit, after: settings.edit)
   }
-  /// Looks whether the lease still runs. What happens between this and the write, the worker cannot know.
+
+  /// Checks that the lease is still valid and schedules the write. The worker can't detect a pause between
+  /// the two.
   private mutating func look(_ io: inout Effects<Self>) {
     guard io.monotonic < end else {
       io.note("finds that lease \(token) has expired and requests the lock again")
-      return ask(&io)
+      ask(&io)
+      return
     }
     io.note("checks lease \(token): \((end - io.monotonic).text) left, so it will write")
     step = .saving
     io.setTimer(.save, after: settings.save)
   }
+
   private mutating func finish(_ io: inout Effects<Self>) {
     io.reply(.none, to: jobs.removeFirst().call)
     io.send(.release(token: granted), to: lock)
@@ -335,13 +401,14 @@ extension LeaseLock.Participant {
 // MARK: - The lock service
 
 extension LeaseLock.Participant {
-  /// Gives the lock with a new token, if it is free or the asker has it. Others hear nothing and ask again.
-  private mutating func give(_ worker: NodeID, _ time: Instant, _ io: inout Effects<Self>) {
+  /// Grants the lock with a new token if it's free or `worker` already holds it. Otherwise there's no reply,
+  /// and the worker retries.
+  private mutating func give(_ worker: NodeID, _ requestTime: Instant, _ io: inout Effects<Self>) {
     guard disk.holder == nil || disk.holder == worker else { return }
     disk.token += 1
     disk.holder = worker
     io.note("grants the lock to \(worker) with token \(disk.token)")
-    io.send(.grant(token: disk.token, at: time), to: worker)
+    io.send(.grant(token: disk.token, at: requestTime), to: worker)
     io.setTimer(.lease, after: settings.lease)
   }
 }
@@ -349,25 +416,28 @@ extension LeaseLock.Participant {
 // MARK: - The storage server
 
 extension LeaseLock.Participant {
-  /// Compares a token with the largest one so far, which it may become.
+  /// Returns whether fencing rejects a request with this token, and updates the highest token seen.
   private mutating func isStale(_ token: Int, isWrite: Bool) -> Bool {
     let isOld = token < disk.token
     if isWrite || settings.fencing != .writes { disk.token = max(disk.token, token) }
-    return isOld && (settings.fencing == .all || settings.fencing == .writes && isWrite)  // Chubby, 2.4
+    let isFenced = settings.fencing == .all || (settings.fencing == .writes && isWrite)
+    return isOld && isFenced  // Chubby, §2.4
   }
+
   private mutating func take(
     _ lines: [LeaseLock.Line], _ token: Int, from worker: NodeID, _ io: inout Effects<Self>
   ) {
-    let highest = disk.token
-    let isStale = isStale(token, isWrite: true)
-    disk.writes.append(Write(worker: worker, token: token, highest: highest, isApplied: !isStale))
-    if isStale {
-      io.note("rejects the write with token \(token): it has already seen token \(highest)")
-      return io.send(.stale(token: token), to: worker)
+    let highestToken = disk.token
+    let isRejected = isStale(token, isWrite: true)
+    disk.writes.append(Write(worker: worker, token: token, highest: highestToken, isApplied: !isRejected))
+    if isRejected {
+      io.note("rejects the write with token \(token): it has already seen token \(highestToken)")
+      io.send(.stale(token: token), to: worker)
+      return
     }
-    let lost = disk.lines.filter { !lines.contains($0) }.map(\.text).joined(separator: ", ")
+    let lostLines = disk.lines.filter { !lines.contains($0) }.map(\.text).joined(separator: ", ")
     disk.lines = lines
-    if !lost.isEmpty { io.note("is overwritten by \(worker) and loses \(lost)") }
+    if !lostLines.isEmpty { io.note("is overwritten by \(worker) and loses \(lostLines)") }
     io.send(.written(token: token), to: worker)
   }
 }

@@ -2,7 +2,9 @@ import Engine
 import Testing
 import Wording
 
+/// Tests what each failover rule does when a partition separates the primary from its backups.
 @Suite struct HeartbeatFailoverTests {
+  /// The scenario, with `RULE` as a placeholder for the failover rule.
   static let cut = """
     set rule RULE
     link all 20ms
@@ -16,36 +18,36 @@ import Wording
     try play("heartbeat-failover", seed: 21, Self.cut.replacing("RULE", with: rule), until: end)
   }
 
-  // The last heartbeat that n2 hears left n1 at 3.8 s and arrived at 3.82 s: the one of 4 s dies in the cut.
-  @Test func aCutMakesTwoPrimariesWhenEachDecidesAlone() throws {
+  @Test func `under rule alone, a partition causes split brain`() throws {
+    // The last heartbeat to reach n2 left n1 at 3.8 s and arrived at 3.82 s. The partition drops the next.
     let before = try world("alone", until: "4410ms")
     let after = try world("alone", until: "4430ms")
     #expect(before.field("n2", "role") == .text("backup"))
     #expect(after.field("n2", "role") == .text("primary"), "\(after.story)")
     #expect(after.field("n1", "role") == .text("primary"))
-    // n3 would wait 1.2 s, but the winner announces at once.
+    // n3's own timeout is 1.2 s, but the new primary announces itself immediately.
     #expect(try world("alone", until: "4500ms").field("n3", "primary") == .text("n2"))
   }
 
-  @Test func decidingAloneLosesTheWriteThatWasAcknowledgedOnTheMinoritySide() throws {
-    let end = try world("alone")
-    #expect(end.operation(by: "west")?.status == .ok)
-    #expect(end.operation(by: "east")?.status == .ok)
-    #expect(end.column("client", of: "lost_acked") == [.text("west")], "\(end.story)")
-    #expect(end.field("n1", "log") == .list([.text("cart=lamp")]))
+  @Test func `under rule alone, a write acknowledged on the minority side is lost`() throws {
+    let world = try world("alone")
+    #expect(world.operation(by: "west")?.status == .ok)
+    #expect(world.operation(by: "east")?.status == .ok)
+    #expect(world.column("client", of: "lost_acked") == [.text("west")], "\(world.story)")
+    #expect(world.field("n1", "log") == .list([.text("cart=lamp")]))
   }
 
-  @Test func aMajorityRuleMakesTheMinorityWaitAndLosesNothing() throws {
-    let end = try world("majority")
-    #expect(end.operation(by: "west")?.status == .timeout, "\(end.story)")
-    #expect(end.operation(by: "east")?.status == .ok)
-    #expect(end.column("client", of: "lost_acked") == [])
-    #expect(end.violations == [])
+  @Test func `under rule majority, the minority side times out and nothing is lost`() throws {
+    let world = try world("majority")
+    #expect(world.operation(by: "west")?.status == .timeout, "\(world.story)")
+    #expect(world.operation(by: "east")?.status == .ok)
+    #expect(world.column("client", of: "lost_acked") == [])
+    #expect(world.violations == [])
   }
 
-  @Test func aLostWriteIsLostAlsoWhenSomebodyElseWroteTheSame() throws {
+  @Test func `a write counts as lost even if another client wrote the same value`() throws {
     let script = Self.cut.replacing("RULE", with: "alone").replacing("lamp", with: "book")
-    let end = try play("heartbeat-failover", seed: 21, script, until: "12s")
-    #expect(end.column("client", of: "lost_acked") == [.text("west")], "\(end.story)")
+    let world = try play("heartbeat-failover", seed: 21, script, until: "12s")
+    #expect(world.column("client", of: "lost_acked") == [.text("west")], "\(world.story)")
   }
 }

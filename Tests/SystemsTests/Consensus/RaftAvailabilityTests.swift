@@ -4,7 +4,7 @@ import Sessions
 import Systems
 import Testing
 
-/// What PreVote and CheckQuorum do when a server can send but can't receive.
+/// Tests PreVote and CheckQuorum with a deaf server: one that can send but can't receive.
 @Suite struct RaftAvailabilityTests {
   /// Elects n1, and makes `node` deaf after one second.
   private func cluster(deaf node: String, _ settings: [String], until end: String) throws -> any World {
@@ -52,7 +52,7 @@ import Testing
   }
 
   @Test(.long, arguments: [["prevote"], ["check_quorum"], ["prevote", "check_quorum"]], UInt64(0)..<3)
-  func `random faults break no guarantee`(_ settings: [String], _ seed: UInt64) throws {
+  func `random faults violate no guarantee`(_ settings: [String], _ seed: UInt64) throws {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "raft"), until: Instant.zero + .seconds(60),
       settings: settings.map { .set(parameter: $0, to: .bool(true)) }, demandsOrder: true)

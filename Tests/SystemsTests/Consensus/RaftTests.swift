@@ -8,36 +8,45 @@ import Wording
 
 private let safety = Raft.Store.safety.map(\.name)
 
-/// The rules of the paper, one by one. Most tests begin each election by hand: then all servers wait for at
-/// least 30 s. A message takes 10 ms.
+/// Tests the rules of the Raft paper one by one.
+///
+/// Most tests trigger each election manually, and set the election timeout to 30 s so that no other election
+/// starts. Messages take 10 ms.
 @Suite struct RaftTests {
-  private func world(_ script: String, byHand: Bool = true, until end: String) throws -> any World {
-    try play("raft", script + (byHand ? "\nset timeout 30s" : ""), until: end)
+  private func world(_ script: String, byHand manualElections: Bool = true, until end: String) throws
+    -> any World
+  {
+    try play("raft", script + (manualElections ? "\nset timeout 30s" : ""), until: end)
   }
+
   private func leaders(_ world: any World) -> [String] {
     world.nodes.filter { $0.condition == .up && $0.inspection?["role"] == .text("leader") }.map(\.name)
   }
 
   // MARK: Leader election (§5.2)
 
-  @Test func `a server that hears no leader asks for votes, and leads with those of a majority`() throws {
+  @Test func `a candidate becomes leader only with votes from a majority`() throws {
     let script = "100ms crash n4\n100ms crash n5\n200ms fire n1 election"
     #expect(try world(script, until: "219ms").field("n1", "role") == .text("candidate"))
-    let elected = try world(script, until: "220ms")
-    #expect(leaders(elected) == ["n1"] && elected.field("n1", "term") == .int(1), "\(elected.story)")
-    #expect(["n2", "n3"].allSatisfy { elected.field($0, "voted_for") == .text("n1") })
-    let alone = try world(script + "\n150ms crash n3", until: "1s")
-    #expect(leaders(alone) == [] && alone.field("n1", "votes") == .list([.text("n1"), .text("n2")]))
+    let afterElection = try world(script, until: "220ms")
+    #expect(
+      leaders(afterElection) == ["n1"] && afterElection.field("n1", "term") == .int(1),
+      "\(afterElection.story)")
+    #expect(["n2", "n3"].allSatisfy { afterElection.field($0, "voted_for") == .text("n1") })
+    let withoutMajority = try world(script + "\n150ms crash n3", until: "1s")
+    #expect(
+      leaders(withoutMajority) == []
+        && withoutMajority.field("n1", "votes") == .list([.text("n1"), .text("n2")]))
   }
 
-  @Test func `there is a leader within a second of the start and of a crash`() throws {
-    let start = try world("", byHand: false, until: "1s")
-    let first = try #require(leaders(start).first, "\(start.story)")
-    let after = try world("1s crash \(first)", byHand: false, until: "2s")
-    #expect(leaders(after).count == 1 && leaders(after) != [first], "\(after.story)")
+  @Test func `a leader is elected within a second of startup or a leader crash`() throws {
+    let afterStartup = try world("", byHand: false, until: "1s")
+    let firstLeader = try #require(leaders(afterStartup).first, "\(afterStartup.story)")
+    let afterCrash = try world("1s crash \(firstLeader)", byHand: false, until: "2s")
+    #expect(leaders(afterCrash).count == 1 && leaders(afterCrash) != [firstLeader], "\(afterCrash.story)")
   }
 
-  @Test func `a leader that is cut off believes that it leads, and harms nobody`() throws {
+  @Test func `a partitioned leader still thinks it leads, but can't commit`() throws {
     let script = """
       100ms fire n1 election
       1s partition n1 n2 west | n3 n4 n5 east
@@ -45,16 +54,19 @@ private let safety = Raft.Store.safety.map(\.name)
       1200ms op west write cart book
       1200ms op east write cart lamp
       """
-    let cut = try world(script, until: "4s")
-    #expect(leaders(cut) == ["n1", "n3"], "\(cut.story)")
-    #expect(cut.field("n1", "term") == .int(1) && cut.field("n3", "term") == .int(2))
-    #expect(cut.operation(by: "west")?.status == .timeout && cut.operation(by: "east")?.status == .ok)
-    let healed = try world(script + "\n4s heal", until: "5s")
-    #expect(leaders(healed) == ["n3"] && healed.field("n1", "store") == .list([.text("cart=lamp")]))
-    #expect(healed.column("client", of: "lost_acked") == [] && healed.violations == [])
+    let duringPartition = try world(script, until: "4s")
+    #expect(leaders(duringPartition) == ["n1", "n3"], "\(duringPartition.story)")
+    #expect(duringPartition.field("n1", "term") == .int(1) && duringPartition.field("n3", "term") == .int(2))
+    #expect(
+      duringPartition.operation(by: "west")?.status == .timeout
+        && duringPartition.operation(by: "east")?.status == .ok)
+    let afterHealing = try world(script + "\n4s heal", until: "5s")
+    #expect(
+      leaders(afterHealing) == ["n3"] && afterHealing.field("n1", "store") == .list([.text("cart=lamp")]))
+    #expect(afterHealing.column("client", of: "lost_acked") == [] && afterHealing.violations == [])
   }
 
-  @Test func `a server that lacks an acknowledged write cannot lead`() throws {
+  @Test func `a server that's missing an acknowledged write can't be elected`() throws {
     let script = """
       100ms fire n1 election
       200ms isolate n5
@@ -62,20 +74,24 @@ private let safety = Raft.Store.safety.map(\.name)
       400ms heal
       401ms fire n5 election
       """
-    let safe = try world(script, until: "1s")
-    #expect(leaders(safe) == [] && safe.field("n1", "term") == .int(2) && safe.violations == [])
-    let off = try world(script + "\nset restriction off", until: "1s")
-    #expect(leaders(off) == ["n5"] && off.column("client", of: "lost_acked") == [.text("west")])
-    #expect(off.violations.contains(safety[3]), "\(off.story)")
+    let withRestriction = try world(script, until: "1s")
+    #expect(
+      leaders(withRestriction) == [] && withRestriction.field("n1", "term") == .int(2)
+        && withRestriction.violations == [])
+    let withoutRestriction = try world(script + "\nset restriction off", until: "1s")
+    #expect(
+      leaders(withoutRestriction) == ["n5"]
+        && withoutRestriction.column("client", of: "lost_acked") == [.text("west")])
+    #expect(withoutRestriction.violations.contains(safety[3]), "\(withoutRestriction.story)")
   }
 
-  @Test func `without chance in the timeouts all stand at once, and nobody is ever elected`() throws {
+  @Test func `without randomized timeouts, every election ends in a split vote`() throws {
     let world = try world("set spread 0s", byHand: false, until: "10s")
     #expect(leaders(world) == [] && world.epoch ?? 0 > 60)
   }
 
-  @Test func `a server that forgets its vote in a crash elects two leaders of one term`() throws {
-    // n2 votes for n1, forgets it, and votes for n3. Neither n1 nor n3 hears of the other.
+  @Test func `a server that forgets its vote can elect two leaders in one term`() throws {
+    // n2 votes for n1, forgets that in a crash, and votes for n3. n1 and n3 can't reach each other.
     let script = """
       nodes n1 n2 n3
       client c near n1
@@ -92,40 +108,42 @@ private let safety = Raft.Store.safety.map(\.name)
 
   // MARK: Commitment (§5.4.2)
 
-  /// Figure 8: a majority of the servers holds the entry `x=old`, and it is gone in the end all the same. The
-  /// letters are those of the figure.
+  /// Figure 8: the entry `x=old` is lost even though a majority stored it. The letters match the figure's
+  /// panels.
   static let figure8 = """
     set noop off
     100ms fire n1 election
     200ms op west write x first
-    300ms partition n1 n2 west | n3 n4 n5     # (a) n1 leads, and copies x=old to n2 alone
+    300ms partition n1 n2 west | n3 n4 n5     # (a) n1 is leader and replicates x=old only to n2
     400ms op west write x old
     500ms crash n1
-    600ms fire n5 election                    # (b) n5 leads by the votes of n3 and n4
+    600ms fire n5 election                    # (b) n5 is elected by n3 and n4
     700ms isolate n5
-    800ms op n5 write y new                   #     and takes another entry at the same place
+    800ms op n5 write y new                   #     and appends a different entry at the same index
     900ms crash n5
     1s heal
     1s restart n1
-    1100ms fire n1 election                   #     n3 and n4 have voted in this term
-    1200ms fire n1 election                   # (c) n1 leads again, and copies x=old to n3 and n4
+    1100ms fire n1 election                   #     fails: n3 and n4 already voted in this term
+    1200ms fire n1 election                   # (c) n1 is reelected and replicates x=old to n3 and n4
     1500ms crash n1
     1600ms restart n5
-    1700ms fire n5 election                   #     this term was n1's
-    1800ms fire n5 election                   # (d) n5 leads, because its last entry is of a later term
+    1700ms fire n5 election                   #     fails: n1 already won this term
+    1800ms fire n5 election                   # (d) n5 wins, because its last entry has a later term
     """
 
-  @Test func `an entry of an old term is not safe because a majority holds it`() throws {
-    let counted = try world(Self.figure8 + "\nset commit any_term", until: "3s")
-    #expect(counted.column("value", of: "lost_acked") == [.text("old")], "\(counted.story)")
-    let own = try world(Self.figure8, until: "3s")
-    #expect(own.history[1].status == .ok && own.column("value", of: "lost_acked") == [], "\(own.story)")
-    #expect(own.violations == [] && leaders(own) == [])
+  @Test func `an entry from an earlier term isn't safe just because a majority has it`() throws {
+    let anyTerm = try world(Self.figure8 + "\nset commit any_term", until: "3s")
+    #expect(anyTerm.column("value", of: "lost_acked") == [.text("old")], "\(anyTerm.story)")
+    let currentTerm = try world(Self.figure8, until: "3s")
+    #expect(
+      currentTerm.history[1].status == .ok && currentTerm.column("value", of: "lost_acked") == [],
+      "\(currentTerm.story)")
+    #expect(currentTerm.violations == [] && leaders(currentTerm) == [])
   }
 
   // MARK: Clients (§8)
 
-  @Test func `a write that got no answer may be in no log, or committed`() throws {
+  @Test func `a write that timed out may be either lost or committed`() throws {
     let script = """
       nodes n1 n2 n3 n4 n5
       client west near n1
@@ -139,16 +157,18 @@ private let safety = Raft.Store.safety.map(\.name)
       4015ms crash n4
       4100ms fire n3 election
       """
-    let cut = try world(script, until: "2900ms")
-    #expect(cut.column("logs", of: "writes") == [.int(2)], "\(cut.story)")
-    let end = try world(script, until: "6s")
-    #expect(end.column("status", of: "writes") == [.text("timeout"), .text("timeout")], "\(end.story)")
-    #expect(end.column("logs", of: "writes") == [.int(0), .int(5)])
-    #expect(end.column("committed", of: "writes") == [.bool(false), .bool(true)])
+    let duringPartition = try world(script, until: "2900ms")
+    #expect(duringPartition.column("logs", of: "writes") == [.int(2)], "\(duringPartition.story)")
+    let afterHealing = try world(script, until: "6s")
+    #expect(
+      afterHealing.column("status", of: "writes") == [.text("timeout"), .text("timeout")],
+      "\(afterHealing.story)")
+    #expect(afterHealing.column("logs", of: "writes") == [.int(0), .int(5)])
+    #expect(afterHealing.column("committed", of: "writes") == [.bool(false), .bool(true)])
   }
 
   @Test(.long)
-  func `a larger group takes fewer writes, because its leader has more answers to handle`() throws {
+  func `a larger cluster has lower throughput, because the leader handles more replies`() throws {
     func throughput(of nodes: String) throws -> Int {
       let script = """
         nodes \(nodes)
@@ -161,14 +181,16 @@ private let safety = Raft.Store.safety.map(\.name)
       guard case .int(let number)? = try world(script, until: "5s").global("throughput") else { return 0 }
       return number
     }
-    let three = try throughput(of: "n1 n2 n3")
-    let nine = try throughput(of: "n1 n2 n3 n4 n5 n6 n7 n8 n9")
-    #expect(three > 200 && nine * 5 < three * 2, "three servers: \(three) a second, nine: \(nine)")
+    let withThree = try throughput(of: "n1 n2 n3")
+    let withNine = try throughput(of: "n1 n2 n3 n4 n5 n6 n7 n8 n9")
+    #expect(
+      withThree > 200 && withNine * 5 < withThree * 2,
+      "writes per second: \(withThree) with three servers, \(withNine) with nine")
   }
 
-  /// n1 leads so many servers. A message takes 5 ms, and 1 ms to send.
-  private func sending(by count: Int, _ writes: String, until end: String) throws -> any World {
-    let nodes = (1...count).map { "n\($0)" }.joined(separator: " ")
+  /// Runs a cluster of `serverCount` servers led by n1. Each message takes 1 ms to send and 5 ms to arrive.
+  private func sending(by serverCount: Int, _ writes: String, until end: String) throws -> any World {
+    let nodes = (1...serverCount).map { "n\($0)" }.joined(separator: " ")
     let script = """
       nodes \(nodes)
       client c near n1 timeout 20s
@@ -179,37 +201,40 @@ private let safety = Raft.Store.safety.map(\.name)
       """
     return try world(script, until: end)
   }
+
   @Test(.long, arguments: [(3, 500), (5, 250), (7, 167), (9, 125)])
-  func `a leader that needs 1 ms for each message takes 1000 writes a second, shared by its followers`(
+  func `at 1 ms per message, throughput is 1000 divided by the number of followers`(
     _ servers: Int, _ expected: Int
   ) throws {
     let writes = "every 1ms from 200ms until 1500ms op c write cart book"
-    let end = try sending(by: servers, writes, until: "1500ms")
+    let world = try sending(by: servers, writes, until: "1500ms")
     let throughputs = (expected - 2...expected + 2).map { Value.int($0) }
-    #expect(throughputs.contains(try #require(end.global("throughput"))), "\(end.story.suffix(400))")
-    #expect(end.violations == [])
+    #expect(throughputs.contains(try #require(world.global("throughput"))), "\(world.story.suffix(400))")
+    #expect(world.violations == [])
   }
 
   @Test(arguments: [(3, 11), (9, 14)])
-  func `a write waits until its majority has got a message, one after the other`(
+  func `a write's latency includes sending it to a majority one server at a time`(
     _ servers: Int, _ milliseconds: Int64
   ) throws {
-    let end = try sending(by: servers, "220ms op c write cart book", until: "1s")
-    let write = try #require(end.history.first)
-    let answered = try #require(write.returned)
-    // The way from the client to the leader and back takes 2 ms.
-    #expect(answered - write.invoked == .milliseconds(2 + milliseconds), "\(end.story)")
+    let world = try sending(by: servers, "220ms op c write cart book", until: "1s")
+    let write = try #require(world.history.first)
+    let responseTime = try #require(write.returned)
+    // The round trip between the client and the leader takes 2 ms.
+    #expect(responseTime - write.invoked == .milliseconds(2 + milliseconds), "\(world.story)")
   }
 
-  @Test func `a write whose answer was lost takes effect once, although its client asks again`() throws {
+  @Test func `a write that's retried after a lost response is applied only once`() throws {
     let script = "100ms fire n1 election\n200ms cut n1>west\n300ms op west write cart book"
-    let once = try world(script + "\n600ms restore n1>west", until: "2s")
-    #expect(once.history[0].status == .ok && once.history[0].attempts == 2 && once.violations == [])
-    let twice = try world(script + "\nset sessions off", until: "2s")
-    #expect(twice.violations == ["no write takes effect twice"], "\(twice.story)")
+    let withSessions = try world(script + "\n600ms restore n1>west", until: "2s")
+    #expect(
+      withSessions.history[0].status == .ok && withSessions.history[0].attempts == 2
+        && withSessions.violations == [])
+    let withoutSessions = try world(script + "\nset sessions off", until: "2s")
+    #expect(withoutSessions.violations == ["no write takes effect twice"], "\(withoutSessions.story)")
   }
 
-  @Test func `a leader that answers reads alone may answer with an old value`() throws {
+  @Test func `a leader that serves reads locally can return a stale value`() throws {
     let script = """
       100ms fire n1 election
       200ms op west write cart book
@@ -218,14 +243,15 @@ private let safety = Raft.Store.safety.map(\.name)
       1200ms op east write cart lamp
       2s op west read cart
       """
-    let asked = try world(script, until: "5s")
-    #expect(asked.history[2].status == .timeout && asked.rows(of: "stale_reads")?.count == 0)
-    let alone = try world(script + "\nset reads local", until: "5s")
-    #expect(alone.history[2].output == .text("book"))
-    #expect(alone.column("value", of: "stale_reads") == [.text("book")], "\(alone.story)")
+    let confirmedReads = try world(script, until: "5s")
+    #expect(
+      confirmedReads.history[2].status == .timeout && confirmedReads.rows(of: "stale_reads")?.count == 0)
+    let localReads = try world(script + "\nset reads local", until: "5s")
+    #expect(localReads.history[2].output == .text("book"))
+    #expect(localReads.column("value", of: "stale_reads") == [.text("book")], "\(localReads.story)")
   }
 
-  @Test func `a new leader knows what is committed only after an entry of its own term`() throws {
+  @Test func `a new leader needs an entry from its own term to learn what's committed`() throws {
     // n1 crashes before it tells the others that the second write is committed.
     let script = """
       100ms fire n1 election
@@ -235,38 +261,44 @@ private let safety = Raft.Store.safety.map(\.name)
       430ms fire n2 election
       500ms op east read cart
       """
-    let safe = try world(script, until: "2s")
-    #expect(safe.history.map(\.status) == [.ok, .ok, .ok] && safe.history[2].output == .text("lamp"))
-    let off = try world(script + "\nset noop off", until: "2s")
-    #expect(off.history[1].status == .ok && off.history[2].output == .text("book"), "\(off.story)")
+    let withNoOp = try world(script, until: "2s")
+    #expect(withNoOp.history.map(\.status) == [.ok, .ok, .ok] && withNoOp.history[2].output == .text("lamp"))
+    let withoutNoOp = try world(script + "\nset noop off", until: "2s")
+    #expect(
+      withoutNoOp.history[1].status == .ok && withoutNoOp.history[2].output == .text("book"),
+      "\(withoutNoOp.story)")
   }
 }
 
-/// Servers that begin with given logs, as if all were switched on again at once.
+/// A Raft cluster whose servers start with preset logs, as if they had all just restarted.
 private struct RaftWithLogs: System {
   static let description = Raft.description
   static let invariants = Raft.invariants
   var raft = Raft()
   var disks: [Raft.Store.Disk] = []
 
-  /// A run that has just begun, in which nobody stands for election of its own accord.
+  /// Returns a freshly started simulation in which no server times out on its own.
+  ///
   /// - Parameters:
-  ///   - logs: for each server the terms of the entries in its log.
-  ///   - terms: the current term of each server.
+  ///   - logs: For each server, the terms of the entries in its log.
+  ///   - terms: Each server's current term.
+  ///   - votedFor: The votes already cast, from the voter's index to the candidate's.
+  ///   - seed: The simulation's random seed.
+  ///   - configure: Adjusts the servers' configuration.
   static func world(
     _ logs: [[Int]], terms: [Int], votedFor: [Int: Int] = [:], seed: UInt64 = 1,
-    _ change: (inout RaftRules) -> Void = { _ in }
+    _ configure: (inout RaftRules) -> Void = { _ in }
   ) -> Simulation<RaftWithLogs> {
     var system = RaftWithLogs()
     system.raft.rules.timeout = .seconds(30)
-    change(&system.raft.rules)
-    system.disks = zip(logs, terms).enumerated().map { server, start in
+    configure(&system.raft.rules)
+    system.disks = logs.indices.map { server in
       var disk = Raft.Store.Disk()
-      disk.currentTerm = start.1
+      disk.currentTerm = terms[server]
       disk.votedFor = votedFor[server].map(NodeID.init)
-      for (place, term) in start.0.enumerated() {
-        let command = KeyValueRequest.write(key: "k\(place + 1)", value: "v\(term)")
-        disk.log.append(RaftEntry(term: term, command: command, serial: 1_000 * term + place))
+      for (offset, term) in logs[server].enumerated() {
+        let command = KeyValueRequest.write(key: "k\(offset + 1)", value: "v\(term)")
+        disk.log.append(RaftEntry(term: term, command: command, serial: 1_000 * term + offset))
       }
       return disk
     }
@@ -275,60 +307,65 @@ private struct RaftWithLogs: System {
     world.run(until: .zero)
     return world
   }
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Raft.Store.Disk>) -> Raft.Store {
     if case .first = power { return raft.boot(id, nodes: nodes, .restart(disks[id.index])) }
     return raft.boot(id, nodes: nodes, power)
   }
+
   func adjust(_ node: inout Raft.Store) {}
 }
 
 extension Simulation<RaftWithLogs> {
+  /// The terms of the entries in each server's log.
   fileprivate var terms: [[Int]] { replicas.map { $0.disk?.log.entries.map(\.term) ?? [] } }
+
   fileprivate var leader: Int? { replicas.firstIndex { $0.process?.raft.role == .leader } }
-  /// Lets a server stand for election, and waits a second.
+
+  /// Makes a server start an election, then runs for one second.
   fileprivate mutating func elect(_ server: Int) throws {
     try apply(.fault(.fire(NodeID(server), timer: "election")), by: .script)
     run(until: now + .seconds(1))
   }
 }
 
+/// Tests log repair and elections, starting from logs that have diverged.
 @Suite struct RaftLogTests {
-  /// Figure 7: the leader of term 8, and followers that lack entries, have more, or both.
+  /// Figure 7: the logs of the term 8 leader and of followers with missing entries, extra entries or both.
   static let figure7 = [
     [1, 1, 1, 4, 4, 5, 5, 6, 6, 6], [1, 1, 1, 4, 4, 5, 5, 6, 6], [1, 1, 1, 4],
     [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6], [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7], [1, 1, 1, 4, 4, 4, 4],
     [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
   ]
+
   static let sevens = Array(repeating: 7, count: 7)
 
-  @Test func `a leader makes every log equal to its own, whatever was in it`() throws {
+  @Test func `a leader brings every follower's log in line with its own`() throws {
     var world = RaftWithLogs.world(Self.figure7, terms: Self.sevens)
     try world.elect(0)
     #expect(world.leader == 0 && world.violations == [])
     #expect(world.terms == Self.figure7.map { _ in Self.figure7[0] + [8] }, "\(world.story)")
   }
 
-  @Test func `without the consistency check logs stay different, and servers apply different entries`() throws
-  {
+  @Test func `without the consistency check, servers apply different entries`() throws {
     var world = RaftWithLogs.world(Self.figure7, terms: Self.sevens) { $0.check = false }
     try world.elect(0)
     #expect(world.violations == [safety[2], safety[3], safety[4]], "\(world.story)")
   }
 
-  @Test func `a server gets no vote of one whose log is newer than its own`() throws {
-    // The logs of these are as new as those of a majority of the seven.
-    let electable = [0, 1, 3, 4]
+  @Test func `a server doesn't vote for a candidate with an older log`() throws {
+    // These servers' logs are at least as up to date as those of a majority.
+    let electableServers = [0, 1, 3, 4]
     for server in Self.figure7.indices {
       var world = RaftWithLogs.world(Self.figure7, terms: Self.sevens)
       try world.elect(server)
-      #expect((world.leader == server) == electable.contains(server), "n\(server + 1): \(world.story)")
+      #expect((world.leader == server) == electableServers.contains(server), "n\(server + 1): \(world.story)")
       #expect(world.violations == [])
     }
   }
 
-  /// As etcd's test `TestLeaderElectionOverwriteNewerLogs` has it.
-  @Test func `a leader with an older log keepsOnlyLastWrite newer entries that only a minority holds`() throws
-  {
+  /// The scenario comes from etcd's `TestLeaderElectionOverwriteNewerLogs`.
+  @Test func `a leader overwrites newer entries that only a minority has`() throws {
     // n3 was elected in term 2 by n4 and n5.
     var world = RaftWithLogs.world(
       [[1], [1], [2], [], []], terms: [1, 1, 2, 2, 2], votedFor: [2: 2, 3: 2, 4: 2])
@@ -340,9 +377,10 @@ extension Simulation<RaftWithLogs> {
 
   // MARK: Figure 16
 
-  /// How many milliseconds five servers are without a leader after a crash, in ascending order. As in the
-  /// paper, all hear the last heartbeat at once, the logs have different lengths, and the crash comes at any
-  /// time before the next heartbeat. It takes 3.5 to 10.5 ms to ask for a vote and get it.
+  /// Returns how long a five-server cluster is leaderless after a crash in each run, in milliseconds, sorted.
+  ///
+  /// As in the paper, all servers receive the last heartbeat at the same time, their logs differ in length,
+  /// and the crash happens at any point before the next heartbeat. A vote's round trip takes 3.5 to 10.5 ms.
   private func downtimes(spread: Duration, runs: Int) throws -> [Int] {
     try (0..<runs).map { run in
       let logs = [[1, 1, 1, 1, 1], [1, 1, 1, 1], [1, 1, 1], [1, 1], [1]]
@@ -359,17 +397,17 @@ extension Simulation<RaftWithLogs> {
   }
 
   @Test(.long)
-  func `five milliseconds of chance in the timeouts end most split votes, fifty end them soon`() throws {
-    let five = try downtimes(spread: .milliseconds(5), runs: 200)
-    #expect((250...400).contains(five[100]), "median \(five[100]) ms; the paper has 287 ms")
-    let fifty = try downtimes(spread: .milliseconds(50), runs: 200)
-    #expect(fifty[199] <= 750, "longest \(fifty[199]) ms; the paper has 513 ms in 1000 runs")
-    #expect(fifty[100] < five[100])
+  func `5 ms of timeout jitter resolves most split votes, and 50 ms does so quickly`() throws {
+    let with5ms = try downtimes(spread: .milliseconds(5), runs: 200)
+    #expect((250...400).contains(with5ms[100]), "median \(with5ms[100]) ms; the paper reports 287 ms")
+    let with50ms = try downtimes(spread: .milliseconds(50), runs: 200)
+    #expect(with50ms[199] <= 750, "longest \(with50ms[199]) ms; the paper reports 513 ms in 1000 runs")
+    #expect(with50ms[100] < with5ms[100])
     #expect(try downtimes(spread: .zero, runs: 3).allSatisfy { $0 > 9_900 })
   }
 }
 
-/// What random faults do to Raft with all its rules, and without one of them.
+/// Tests Raft under random faults, both with every rule on and with one rule turned off.
 @Suite struct RaftChaosTests {
   private func chaos(_ settings: [(String, Value)] = [], kinds: [FaultKind]? = nil) throws -> Chaos {
     Chaos(
@@ -377,31 +415,33 @@ extension Simulation<RaftWithLogs> {
       settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds, demandsOrder: true)
   }
 
-  /// Here n1 leads again, and a late answer to its first term comes.
+  /// With this seed, n1 is reelected and then receives a delayed reply from its first term.
   @Test(.long)
-  func `an answer to a round of an earlier term confirms nothing to the leader of a later one`() throws {
-    let violation = try chaos(kinds: [.duplicate, .reorder, .delay]).failure(of: 208)
+  func `a heartbeat reply from an earlier term doesn't confirm a read`() throws {
+    let failure = try chaos(kinds: [.duplicate, .reorder, .delay]).failure(of: 208)
     #expect(
-      violation?.violation.sentence == nil,
+      failure?.violation.sentence == nil,
       "reproduce: netsplit run raft --seed 208 --faults 208 --kinds duplicate,reorder,delay --until 60s")
   }
 
   @Test(.long, arguments: UInt64(0)..<6)
-  func `no fault breaks a promise, and all answers are linearizable`(_ seed: UInt64) throws {
-    let violation = try chaos().failure(of: seed)
+  func `random faults violate no guarantee, and every history is linearizable`(_ seed: UInt64) throws {
+    let failure = try chaos().failure(of: seed)
     #expect(
-      violation?.violation.sentence == nil,
+      failure?.violation.sentence == nil,
       "reproduce: netsplit run raft --seed \(seed) --faults \(seed) --until 60s --linearizable")
   }
 
+  /// A setting that turns off one of Raft's rules, and the guarantees that can fail as a result.
   struct Rule: Sendable, CustomTestStringConvertible {
     let name: String
     let off: Value
     let breaks: [String]
-    /// The first seed that shows it, when this was written.
+    /// The first seed that exposed the bug when this test was written.
     let seed: UInt64
     var testDescription: String { "\(name)=\(off)" }
   }
+
   static let rules = [
     Rule(name: "restriction", off: .bool(false), breaks: [safety[3], safety[4]], seed: 0),
     Rule(name: "check", off: .bool(false), breaks: [safety[2], safety[3], safety[4]], seed: 25),
@@ -413,19 +453,19 @@ extension Simulation<RaftWithLogs> {
   ]
 
   @Test(.long, arguments: rules)
-  func `random faults find out that a rule is left out`(_ rule: Rule) throws {
+  func `random faults expose each missing rule`(_ rule: Rule) throws {
     let chaos = try chaos([(rule.name, rule.off)])
-    var found: Chaos.FailingSeed?
-    for seed in rule.seed..<rule.seed + 40 where found == nil {
+    var firstFailure: Chaos.FailingSeed?
+    for seed in rule.seed..<rule.seed + 40 where firstFailure == nil {
       let result = Result { () throws(ChaosObstacle) in try chaos.failure(of: seed) }
-      if case .failure(.dials(_, let promise)) = result {
-        // Without chance there is no leader, even where nothing fails.
-        #expect(rule.breaks == [promise])
+      if case .failure(.dials(_, let guarantee)) = result {
+        // Without randomized timeouts, no leader is elected even in a run with no faults.
+        #expect(rule.breaks == [guarantee])
         return
       }
-      found = try result.get()
+      firstFailure = try result.get()
     }
-    let violation = try #require(found, "40 seeds show nothing")
-    #expect(rule.breaks.contains(violation.violation.promise), "\(violation.violation.sentence)")
+    let failure = try #require(firstFailure, "none of the 40 seeds exposed the bug")
+    #expect(rule.breaks.contains(failure.violation.promise), "\(failure.violation.sentence)")
   }
 }

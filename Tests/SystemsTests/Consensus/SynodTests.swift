@@ -5,24 +5,27 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of the sources that `Synod` names, one by one. The nodes are 50 ms apart.
+/// Tests `Synod` against the rules in the papers it cites. Messages take 50 ms.
 @Suite struct SynodTests {
   private static let system = "synod"
 
   private func world(_ script: String, until end: String = "10s") throws -> any World {
     try play(Self.system, seed: 23, script, until: end)
   }
+
   private func broken(_ world: any World) -> [String] {
     RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
   }
+
   private func chosen(_ world: any World) -> [Value] { world.column("value", of: "decisions") }
+
   private func accepted(_ world: any World) -> [Value?] {
     ["a1", "a2", "a3"].map { world.field($0, "accepted") }
   }
 
   // MARK: The two phases (Paxos Made Simple, 2.2)
 
-  @Test func `alone, a proposer needs two rounds to get its value chosen`() throws {
+  @Test func `an uncontested proposer gets its value chosen in two round trips`() throws {
     let world = try world("1s op p1 propose red")
     let operation = world.history[0]
     #expect(operation.output == .text("red"), "\(world.story)")
@@ -30,21 +33,21 @@ import Wording
     #expect(accepted(world) == Array(repeating: .text("1:red"), count: 3))
   }
 
-  @Test func `a value is chosen when a majority has accepted it, also if nobody knows`() throws {
+  @Test func `a value is chosen once a majority accepts it, even if nobody knows`() throws {
     let script = "1s op p1 propose red\n1s cut p1>a3 kind accept\n1160ms crash p1"
     let world = try world(script)
     #expect(chosen(world) == [.text("red")] && world.field("a3", "accepted") == Value.none, "\(world.story)")
     #expect(world.history[0].status == .pending)
   }
 
-  @Test func `a proposer with a higher ballot takes over the value that was chosen`() throws {
+  @Test func `a proposer with a higher ballot adopts the chosen value`() throws {
     let world = try world("1s op p1 propose red\n2s op p2 propose blue")
     #expect(world.history.map(\.output) == [.text("red"), .text("red")], "\(world.story)")
     #expect(accepted(world) == Array(repeating: .text("2:red"), count: 3))
   }
 
-  @Test func `of several accepted values, the one with the highest ballot is taken over`() throws {
-    // Only a1 accepts red in ballot 1, and only a3 accepts blue in ballot 2. Then p1 hears of both.
+  @Test func `a proposer adopts the accepted value with the highest ballot`() throws {
+    // Only a1 accepts red in ballot 1, and only a3 accepts blue in ballot 2. Then p1 learns of both.
     let script = """
       1s cut p1>a2 kind accept
       1s cut p1>a3 kind accept
@@ -63,8 +66,8 @@ import Wording
     #expect(chosen(world) == [.text("blue")] && world.history.last?.output == .text("blue"), "\(world.story)")
   }
 
-  @Test func `an acceptor that has promised a ballot refuses lower ones`() throws {
-    // p2 gets its promises between the promises for p1 and the request of p1.
+  @Test func `an acceptor rejects ballots lower than the one it promised`() throws {
+    // The acceptors promise p2's ballot after promising p1's, but before p1's accept requests arrive.
     let world = try world("1s op p1 propose red\n1050ms op p2 propose blue", until: "1150ms")
     #expect(accepted(world) == [Value.none, Value.none, Value.none], "\(world.story)")
     let later = try self.world("1s op p1 propose red\n1050ms op p2 propose blue")
@@ -72,14 +75,14 @@ import Wording
     #expect(later.history.map(\.output) == [.text("blue"), .text("blue")])
   }
 
-  @Test func `the ballots of two proposers are never the same`() throws {
+  @Test func `two proposers never use the same ballot number`() throws {
     let world = try world("1s op p1 propose red\n1050ms op p2 propose blue", until: "1200ms")
     let ballots = ["p1", "p2"].map { world.field($0, "ballot") }
     #expect(ballots == [.int(3), .int(2)], "\(world.story)")
   }
 
-  @Test func `a proposer goes on with two of three, also when the third refuses or is down`() throws {
-    // a1 has promised ballot 2 before p1 asks, and a3 is down: p1 needs a1.
+  @Test func `a proposer succeeds with one acceptor down, even after a rejection`() throws {
+    // a1 has already promised ballot 2 when p1 starts. a3 is down, so p1 can't do without a1.
     let script = """
       1s cut p2>a2
       1s cut p2>a3
@@ -91,31 +94,31 @@ import Wording
     #expect(try world(script).history.last?.output == .text("red"))
   }
 
-  @Test func `what is lost is asked for again, in the same ballot`() throws {
+  @Test func `a proposer retries lost messages in the same ballot`() throws {
     let world = try world("1s cut p1>a1\n1s cut a2>p1\n1s op p1 propose red\n3s heal")
     #expect(world.history[0].output == .text("red") && world.field("a1", "accepted") == .text("1:red"))
   }
 
-  @Test func `with a random wait, a refused proposer begins its next ballot later`() throws {
+  @Test func `with backoff, a rejected proposer delays its next ballot`() throws {
     let script = "1s op p1 propose red\n1050ms op p2 propose blue"
     let world = try world("set backoff 10s\n" + script, until: "1210ms")
     #expect(world.field("p1", "ballot") == .int(1), "\(world.story)")
     #expect(try self.world("set backoff 1s\n" + script).history.allSatisfy { $0.output == .text("blue") })
   }
 
-  @Test func `an acceptor proposes nothing`() throws {
+  @Test func `an acceptor refuses client requests`() throws {
     #expect(try world("1s op a1 propose red").history[0].status == .refused)
   }
 
-  // MARK: The mistakes
+  // MARK: Classic bugs
 
-  @Test func `a proposer that does not take over what was accepted gets a second value chosen`() throws {
+  @Test func `a proposer that ignores accepted values gets a second value chosen`() throws {
     let world = try world("set adopt off\n1s op p1 propose red\n2s op p2 propose blue")
     #expect(chosen(world) == [.text("red"), .text("blue")], "\(world.story)")
     #expect(broken(world).contains("at most one value is chosen"))
   }
 
-  /// a2 promises ballot 2, crashes, and then gets the request of ballot 1.
+  /// a2 promises ballot 2, crashes, and then receives the accept request for ballot 1.
   private let amnesia = """
     1s op p1 propose red
     1s cut a3>p1
@@ -134,43 +137,44 @@ import Wording
   @Test func `an acceptor that forgets its promise in a crash lets a second value be chosen`() throws {
     let world = try world("set persists accepted\n" + amnesia, until: "3s")
     #expect(broken(world).contains("at most one value is chosen"), "\(world.story)")
-    let careful = try self.world(amnesia, until: "3s")
-    #expect(broken(careful) == [] && !chosen(careful).isEmpty, "\(careful.story)")
-    #expect(chosen(careful).allSatisfy { $0 == .text("blue") })
+    let withPersistence = try self.world(amnesia, until: "3s")
+    #expect(broken(withPersistence) == [] && !chosen(withPersistence).isEmpty, "\(withPersistence.story)")
+    #expect(chosen(withPersistence).allSatisfy { $0 == .text("blue") })
   }
 
   // MARK: Under random faults
 
-  /// The promises that the fault plans of these seeds break.
+  /// Returns the guarantees that are violated under the fault plans of these seeds.
   private func brokenByChaos(
     _ seeds: Range<UInt64>, until seconds: Int64 = 60, kinds: [FaultKind]? = nil, _ settings: [Command] = []
   ) throws -> Set<String> {
     let entry = try Catalog.netsplit.entry(named: Self.system)
     let end = Instant(microseconds: seconds * 1_000_000)
     let chaos = Chaos(entry, until: end, settings: settings, kinds: kinds)
-    return try seeds.reduce(into: []) { broken, seed in
+    return try seeds.reduce(into: []) { guarantees, seed in
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      broken.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+      guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
     }
   }
 
   @Test(.long)
-  func `no fault that it survives lets two values be chosen, and every proposer is answered`() throws {
+  func `under tolerated faults, only one value is chosen and every proposer learns it`() throws {
     #expect(try brokenByChaos(0..<40) == [], "netsplit chaos synod --seeds 0...39")
   }
 
-  @Test(.long) func `random faults find the mistakes`() throws {
-    let selfish = try brokenByChaos(0..<20, [.set(parameter: "adopt", to: .bool(false))])
-    #expect(selfish.contains("at most one value is chosen"), "--set adopt=off")
-    let forgetful = try brokenByChaos(0..<40, [.set(parameter: "persists", to: .text("nothing"))])
-    #expect(forgetful.contains("at most one value is chosen"), "--set persists=nothing")
-    // A forgotten promise does harm only while nothing is chosen: short runs with slow links are such times.
+  @Test(.long) func `random faults expose each classic bug`() throws {
+    let withoutAdoption = try brokenByChaos(0..<20, [.set(parameter: "adopt", to: .bool(false))])
+    #expect(withoutAdoption.contains("at most one value is chosen"), "--set adopt=off")
+    let withoutDisk = try brokenByChaos(0..<40, [.set(parameter: "persists", to: .text("nothing"))])
+    #expect(withoutDisk.contains("at most one value is chosen"), "--set persists=nothing")
+    // A forgotten promise matters only until a value is chosen, so use short runs with slow links.
     let settings: [Command] = [
       .set(parameter: "persists", to: .text("accepted")), .set(parameter: "retry", to: .time(.seconds(3))),
     ]
-    let hasty = try brokenByChaos(0..<40, until: 6, kinds: [.crash, .delay, .reorder, .hold], settings)
+    let withoutPromises = try brokenByChaos(
+      0..<40, until: 6, kinds: [.crash, .delay, .reorder, .hold], settings)
     #expect(
-      hasty.contains("at most one value is chosen"),
+      withoutPromises.contains("at most one value is chosen"),
       "--set persists=accepted --set retry=3s --kinds crash,delay,reorder,hold --until 6s")
   }
 }

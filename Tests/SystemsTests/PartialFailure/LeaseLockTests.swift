@@ -5,19 +5,22 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of `LeaseLock`'s header, one by one. Messages take 10 ms. A worker that is asked at 1 s gets the
-/// lock at 1.02 s, looks at its lease at 1.14 s, writes at 1.16 s and answers at 1.18 s.
+/// Tests each rule that `LeaseLock` documents.
+///
+/// Messages take 10 ms. A worker that gets a request at 1 s acquires the lock at 1.02 s, checks its lease at
+/// 1.14 s, writes at 1.16 s and responds at 1.18 s.
 @Suite struct LeaseLockTests {
   private func world(_ script: String, until end: String = "10s") throws -> any World {
     try play("lease-lock", seed: 15, script, until: end)
   }
+
   private func lines(_ world: any World) -> String { world.field("storage", "lines")?.description ?? "-" }
+
   private func broken(_ world: any World) -> [String] {
     RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
   }
 
-  @Test func `a worker takes the lock, adds its line to a copy of the file, and writes the copy back`() throws
-  {
+  @Test func `a worker acquires the lock, appends its line and writes the file back`() throws {
     let world = try world("1s op worker1 add nuts\n2s op worker2 add aspirin\n3s op storage read")
     #expect(lines(world) == "[nuts aspirin]", "\(world.story)")
     #expect(world.history[0].returned == Instant(microseconds: 1_180_000))
@@ -25,7 +28,7 @@ import Wording
     #expect(world.field("lock", "holder") == Value.none)
   }
 
-  @Test func `while a lease runs, nobody else gets the lock`() throws {
+  @Test func `nobody else gets the lock while a lease is valid`() throws {
     let script = "1s op worker1 add nuts\n1050ms op worker2 add aspirin"
     let world = try world(script, until: "1100ms")
     #expect(world.field("worker1", "holds") == .bool(true))
@@ -33,7 +36,7 @@ import Wording
     #expect(try lines(self.world(script)) == "[nuts aspirin]")
   }
 
-  @Test func `a lease ends by itself, so a crashed worker stops the others only for that long`() throws {
+  @Test func `a crashed worker blocks the others only until its lease expires`() throws {
     let script = "1s op worker1 add nuts\n1100ms crash worker1\n1700ms op worker2 add aspirin"
     let before = try world(script, until: "4009ms")
     let after = try world(script, until: "4011ms")
@@ -41,25 +44,27 @@ import Wording
     #expect(try lines(world(script, until: "5s")) == "[aspirin]")
   }
 
-  @Test func `a worker that looks at its lease and finds it over asks for the lock again`() throws {
-    // worker1 is paused while it edits: before the look.
-    let pause =
+  @Test func `a worker that finds its lease expired requests the lock again`() throws {
+    // worker1 is paused while editing, before it checks its lease.
+    let pauseBeforeCheck =
       "1s op worker1 add nuts\n1100ms freeze worker1\n1700ms op worker2 add aspirin\n6s thaw worker1"
     for fencing in ["off", "writes", "all"] {
-      let world = try world("set fencing \(fencing)\n" + pause)
+      let world = try world("set fencing \(fencing)\n" + pauseBeforeCheck)
       #expect(lines(world) == "[aspirin nuts]" && broken(world) == [], "\(world.story)")
     }
   }
 
-  /// worker1 is paused between the look and the write.
+  /// worker1 is paused between checking its lease and writing.
   private let pause = "1s op worker1 add nuts\n1150ms freeze worker1\n1700ms op worker2 add aspirin\n"
 
   @Test
-  func `a worker that is paused after the look writes without a lease, and two believe that they hold it`()
+  func `without fencing, a worker paused after its check overwrites the next holder`()
     throws
   {
-    let both = try world("set fencing off\n" + pause, until: "4300ms")
-    #expect(both.field("worker1", "holds") == .bool(true) && both.field("worker2", "holds") == .bool(true))
+    let twoHolders = try world("set fencing off\n" + pause, until: "4300ms")
+    #expect(
+      twoHolders.field("worker1", "holds") == .bool(true)
+        && twoHolders.field("worker2", "holds") == .bool(true))
     let world = try world("set fencing off\n" + pause + "6s thaw worker1")
     #expect(lines(world) == "[nuts]" && world.history.allSatisfy(\.isAcknowledged), "\(world.story)")
     #expect(broken(world).contains("no acknowledged write is lost"))
@@ -67,7 +72,7 @@ import Wording
     #expect(world.column("highest", of: "writes") == [.int(2), .int(2)])
   }
 
-  @Test func `with fencing, storage refuses the older token, and the worker begins again`() throws {
+  @Test func `with fencing, storage rejects the stale token and the worker starts over`() throws {
     let world = try world(pause + "6s thaw worker1")
     #expect(lines(world) == "[aspirin nuts]" && broken(world) == [], "\(world.story)")
     #expect(world.column("token", of: "writes") == [.int(2), .int(1), .int(3)])
@@ -75,33 +80,33 @@ import Wording
   }
 
   @Test
-  func `storage that compares only writes takes one that comes between the next holder's read and write`()
+  func `fencing only writes admits a stale write after the next holder's read`()
     throws
   {
     // worker2 reads at 4.23 s and writes at 4.37 s.
-    let late = pause + "4300ms thaw worker1"
-    let mistaken = try world("set fencing writes\n" + late)
-    #expect(lines(mistaken) == "[aspirin]" && mistaken.history.allSatisfy(\.isAcknowledged))
-    #expect(broken(mistaken).contains("no acknowledged write is lost"), "\(mistaken.story)")
-    let world = try world(late)
+    let script = pause + "4300ms thaw worker1"
+    let buggyRun = try world("set fencing writes\n" + script)
+    #expect(lines(buggyRun) == "[aspirin]" && buggyRun.history.allSatisfy(\.isAcknowledged))
+    #expect(broken(buggyRun).contains("no acknowledged write is lost"), "\(buggyRun.story)")
+    let world = try world(script)
     #expect(lines(world) == "[aspirin nuts]" && broken(world) == [])
   }
 
-  @Test func `a late message is enough: nobody needs to be paused`() throws {
-    let late = """
+  @Test func `a delayed message causes the same bug without any pause`() throws {
+    let script = """
       1s op worker1 add nuts
       1165ms duplicate worker1>storage write#1
       1166ms hold worker1>storage write#1 copy 1
       1700ms op worker2 add aspirin
       3s release worker1>storage write#1 copy 1
       """
-    let mistaken = try world("set fencing off\n" + late)
-    #expect(lines(mistaken) == "[nuts]", "\(mistaken.story)")
-    let world = try world(late)
+    let buggyRun = try world("set fencing off\n" + script)
+    #expect(lines(buggyRun) == "[nuts]", "\(buggyRun.story)")
+    let world = try world(script)
     #expect(lines(world) == "[nuts aspirin]" && broken(world) == [], "\(world.story)")
   }
 
-  @Test func `a lock service that was down gives nothing for a whole lease, and no token twice`() throws {
+  @Test func `a restarted lock service waits out the lease and never reuses a token`() throws {
     let world = try world(
       "1s op worker1 add nuts\n1100ms crash lock\n1200ms restart lock\n1300ms op worker2 add aspirin",
       until: "5s")
@@ -109,37 +114,38 @@ import Wording
     #expect(world.column("token", of: "writes") == [.int(1), .int(2)])
   }
 
-  @Test func `a line that was written, but not confirmed, is not added twice`() throws {
+  @Test func `a line isn't added twice when its acknowledgment is lost`() throws {
     let world = try world("1s op worker1 add nuts\n1s cut storage>worker1 kind written\n5s heal")
     #expect(lines(world) == "[nuts]" && world.history[0].isAcknowledged, "\(world.story)")
   }
 
   // MARK: Under random faults
 
-  private func broken(_ settings: [Command]) throws -> Set<String> {
+  /// Returns the guarantees that are violated under the fault plans of the first 40 seeds.
+  private func chaosViolations(_ settings: [Command]) throws -> Set<String> {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "lease-lock"), until: Instant(microseconds: 60_000_000),
       settings: settings)
-    return try (UInt64(0)..<40).reduce(into: []) { found, seed in
+    return try (UInt64(0)..<40).reduce(into: []) { guarantees, seed in
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      found.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+      guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
     }
   }
 
-  @Test(.long) func `no fault that it survives breaks a promise`() throws {
-    #expect(try broken([]) == [], "netsplit chaos lease-lock --seeds 0...39")
+  @Test(.long) func `tolerated faults violate no guarantee`() throws {
+    #expect(try chaosViolations([]) == [], "netsplit chaos lease-lock --seeds 0...39")
   }
 
   @Test(.long, arguments: ["off", "writes"])
-  func `without a comparison of all requests, acknowledged lines are lost`(_ fencing: String) throws {
-    // Slow workers, so that more pauses and late messages come at the wrong moment.
+  func `unless every request is fenced, acknowledged lines get lost`(_ fencing: String) throws {
+    // Slow workers make it more likely that a pause or a late message hits the vulnerable window.
     let time = Value.time(.milliseconds(500))
-    let found = try broken([
+    let guarantees = try chaosViolations([
       .set(parameter: "fencing", to: .text(fencing)), .set(parameter: "edit", to: time),
       .set(parameter: "save", to: time),
     ])
     #expect(
-      found.contains("no acknowledged write is lost"),
-      "--set fencing=\(fencing) --set edit=500ms --set save=500ms: \(found)")
+      guarantees.contains("no acknowledged write is lost"),
+      "--set fencing=\(fencing) --set edit=500ms --set save=500ms: \(guarantees)")
   }
 }

@@ -6,11 +6,15 @@ import Wording
 
 @testable import Systems
 
+/// Tests `SWIM` against the paper (Das, Gupta & Motivala, 2002), which the section numbers refer to.
 @Suite struct SWIMTests {
-  /// A cluster in which a member that answers nobody is dead at once.
+  /// Returns the settings for a cluster that skips suspicion and declares unresponsive members dead
+  /// immediately.
   private static func hasty(_ indirect: Int) -> String {
     "set members 12\nset suspicion 0s\nset indirect \(indirect)"
   }
+
+  /// Returns the value of a field on every member that isn't down.
   private func members(_ world: any World, _ field: String) -> [Value] {
     world.nodes.compactMap { $0.condition == .down ? nil : $0.inspection?[field] }
   }
@@ -18,38 +22,47 @@ import Wording
   // MARK: Pings
 
   /// Section 3.1.
-  @Test func whoeverAnswersNobodyIsSuspectedAndDeadAfterTheTimeToContradict() throws {
-    let early = try play("swim", "5s crash n7", until: "7s")
-    #expect(members(early, "suspects").contains(.list([.text("n7")])), "\(early.story)")
-    #expect(!members(early, "dead").contains(.list([.text("n7")])))
-    let late = try play("swim", "5s crash n7", until: "15s")
-    #expect(members(late, "dead").allSatisfy { $0 == .list([.text("n7")]) }, "\(late.story)")
-    #expect(late.unmetEventualInvariants == [])
+  @Test func `an unresponsive member is suspected, then declared dead after the timeout`() throws {
+    let duringSuspicion = try play("swim", "5s crash n7", until: "7s")
+    #expect(members(duringSuspicion, "suspects").contains(.list([.text("n7")])), "\(duringSuspicion.story)")
+    #expect(!members(duringSuspicion, "dead").contains(.list([.text("n7")])))
+    let afterTimeout = try play("swim", "5s crash n7", until: "15s")
+    #expect(members(afterTimeout, "dead").allSatisfy { $0 == .list([.text("n7")]) }, "\(afterTimeout.story)")
+    #expect(afterTimeout.unmetEventualInvariants == [])
   }
+
   /// Section 3.1.
-  @Test(.long) func ifOneLinkIsCutTheOthersPingForTheOneThatGetsNoAnswer() throws {
-    let vouched = try play("swim", "\(Self.hasty(3))\n1s cut n3-n7", until: "60s")
-    #expect(vouched.global("wrongly_dead") == .int(0) && !vouched.story.contains("declares"))
-    let alone = try play("swim", "\(Self.hasty(0))\n1s cut n3-n7", until: "60s")
-    #expect(alone.story.contains("declares n7 dead"), "\(alone.story)")
+  @Test(.long) func `indirect pings keep a single cut link from causing a false positive`() throws {
+    let withIndirectPings = try play("swim", "\(Self.hasty(3))\n1s cut n3-n7", until: "60s")
+    #expect(
+      withIndirectPings.global("wrongly_dead") == .int(0) && !withIndirectPings.story.contains("declares"))
+    let withoutIndirectPings = try play("swim", "\(Self.hasty(0))\n1s cut n3-n7", until: "60s")
+    #expect(withoutIndirectPings.story.contains("declares n7 dead"), "\(withoutIndirectPings.story)")
   }
+
   /// Section 4.3: at most 2n - 1 periods for a list of n members.
-  @Test func inTurnsEveryMemberIsPingedByEveryOtherWithinTwoRounds() throws {
-    let others = 11
-    let longest = 2 * others - 1
+  @Test func `in round-robin order, every member pings every other within two passes`() throws {
+    let peerCount = 11
+    let maxGap = 2 * peerCount - 1
     let world = try play("swim", "set order round_robin", until: "120s")
     let pings = pings(in: world)
-    for from in 0..<12 {
-      for to in 0..<12 where from != to {
-        let times = pings.filter { $0.from == from && $0.to == to }.map(\.period)
+    for sender in 0..<12 {
+      for receiver in 0..<12 where sender != receiver {
+        let times = pings.filter { $0.from == sender && $0.to == receiver }.map(\.period)
         let gaps = zip(times, times.dropFirst()).map { $1 - $0 }
-        #expect(times.count > 15 && gaps.allSatisfy { $0 <= longest }, "n\(from + 1) n\(to + 1): \(gaps)")
+        #expect(
+          times.count > 15 && gaps.allSatisfy { $0 <= maxGap }, "n\(sender + 1) n\(receiver + 1): \(gaps)")
       }
     }
   }
 
   /// A ping, and the number of the period in which it was sent.
-  private struct Ping { let from: Int, to: Int, period: Int }
+  private struct Ping {
+    let from: Int
+    let to: Int
+    let period: Int
+  }
+
   private func pings(in world: any World) -> [Ping] {
     let period = SWIM.period.inMicroseconds
     return (0..<world.traceCount).compactMap { index in
@@ -59,28 +72,30 @@ import Wording
       return Ping(from: from.index, to: to.index, period: Int(event.time.microseconds / period))
     }
   }
-  /// The mean number of periods until somebody pings a member, over all members and all periods in which it
-  /// could have crashed.
+
+  /// Returns the mean number of periods until a member is next pinged, averaged over every member and every
+  /// period in which it could have crashed.
   private func meanDetection(_ members: Int, _ order: String, until end: String) throws -> Double {
     let world = try play("swim", seed: 3, "set members \(members)\nset order \(order)", until: end)
-    let all = pings(in: world)
-    let periods = (all.map(\.period).max() ?? 0) + 1
+    let allPings = pings(in: world)
+    let periods = (allPings.map(\.period).max() ?? 0) + 1
     var sum = 0
     var count = 0
     for member in 0..<members {
       var isPinged = Array(repeating: false, count: periods)
-      for ping in all where ping.to == member { isPinged[ping.period] = true }
+      for ping in allPings where ping.to == member { isPinged[ping.period] = true }
       for start in 1..<periods - 20 {
         guard let first = isPinged[start...].firstIndex(of: true) else { continue }
-        sum = sum + first - start + 1
-        count = count + 1
+        sum += first - start + 1
+        count += 1
       }
     }
     return Double(sum) / Double(count)
   }
+
   /// Section 3.2: 1 / (1 - (1 - 1/(n - 1))^(n - 1)) periods, which tends to e / (e - 1) = 1.582.
   @Test(.long, arguments: [(10, "400s", 1.5301), (50, "80s", 1.5726)])
-  func byChanceACrashIsNoticedAfterTheSameTimeInEveryCluster(
+  func `with random pings, detection time barely depends on cluster size`(
     _ members: Int, _ end: String, _ expected: Double
   ) throws {
     let mean = try meanDetection(members, "random", until: end)
@@ -91,50 +106,57 @@ import Wording
   // MARK: Rumors
 
   /// Section 4.2.
-  @Test func aSuspectedMemberContradictsWithAHigherIncarnation() throws {
+  @Test func `a suspected member refutes the rumor with a higher incarnation`() throws {
     let world = try play("swim", "set suspicion 6s\n5s freeze n7 for 3s", until: "15s")
     #expect(world.story.contains("suspects n7") && !world.story.contains("declares"), "\(world.story)")
     #expect(world.field("n7", "incarnation") != .int(0))
     #expect(members(world, "suspects").allSatisfy { $0 == .list([]) } && world.unmetEventualInvariants == [])
   }
-  @Test func whoeverCannotContradictStaysDeadForTheOthers() throws {
+
+  @Test func `without refutation, a member that was declared dead stays dead`() throws {
     let script = "set suspicion 1s\n5s freeze n7 for 5s"
     #expect(try play("swim", script, until: "60s").unmetEventualInvariants == [])
     let world = try play("swim", "set refute off\n\(script)", until: "60s")
     #expect(world.unmetEventualInvariants == ["every member knows exactly which members are down"])
     #expect(world.global("wrongly_dead") == .int(1))
   }
-  @Test(.long) func afterAPartitionBothSidesFindEachOtherAgain() throws {
+
+  @Test(.long) func `both sides rediscover each other after a partition heals`() throws {
     let world = try play(
       "swim", "1s partition n1 n2 n3 n4 n5 n6 | rest\n20s heal", until: "60s")
     #expect(world.unmetEventualInvariants == [] && world.story.contains("declares n1 dead"), "\(world.story)")
   }
+
   /// Section 4.1: in O(log n) periods.
-  @Test(arguments: [12, 24, 64]) func aDeathIsKnownToAllWithinAFewPeriods(_ members: Int) throws {
+  @Test(arguments: [12, 24, 64]) func `every member learns of a death within a few periods`(_ members: Int)
+    throws
+  {
     let world = try play("swim", "set members \(members)\n5s crash n5", until: "20s")
     let spread = try #require(world.column("spread", of: "rumors").first)
     guard case .time(let time) = spread else {
-      Issue.record("not all know: \(world.rows(of: "rumors") ?? [])")
+      Issue.record("some members never learned of the death: \(world.rows(of: "rumors") ?? [])")
       return
     }
     #expect(time <= .seconds(4), "\(time)")
     #expect(world.column("dead", of: "rumors") == [.int(members - 1)])
   }
-  /// The values of HashiCorp's memberlist for a multiplier of 3.
-  @Test func aRumourIsPassedOnThreeTimesTheLogarithmOfTheMembers() {
+
+  /// These match HashiCorp's memberlist with a multiplier of 3.
+  @Test func `the retransmit limit is three times the logarithm of the cluster size`() {
     #expect([0, 1, 9, 10, 99, 100].map(SWIM.copies) == [0, 3, 3, 6, 6, 9])
   }
 
   // MARK: Load
 
-  @Test(.long) func ifTheClusterDoublesEachMemberSendsAsMuchAsBefore() throws {
+  @Test(.long) func `doubling the cluster doubles each member's load only with all-to-all`() throws {
     func load(_ members: Int, _ detector: String) throws -> Value? {
       try play("swim", "set members \(members)\nset detector \(detector)", until: "10s").global("load")
     }
     #expect(try [12, 24, 48].map { try load($0, "swim") } == [.int(4), .int(4), .int(4)])
     #expect(try [12, 24, 48].map { try load($0, "all_to_all") } == [.int(22), .int(46), .int(94)])
   }
-  @Test func allToAllFindsACrashAsWellAndTakesAMistakeBack() throws {
+
+  @Test func `all-to-all also detects a crash and recovers from a false positive`() throws {
     let world = try play(
       "swim", "set detector all_to_all\nset suspicion 1s\n3s crash n2\n5s freeze n7 for 4s", until: "20s")
     #expect(world.story.contains("declares n7 dead") && world.unmetEventualInvariants == [], "\(world.story)")
@@ -142,14 +164,15 @@ import Wording
 
   // MARK: The number of members
 
-  @Test func theDialSaysWhoTakesPart() throws {
+  @Test func `the members setting determines the roster`() throws {
     for count in [6, 24, 64] {
       let world = try play("swim", "set members \(count)", until: "1s")
       #expect(world.roster.nodes == (1...count).map { "n\($0)" } && world.global("members") == .int(count))
     }
     #expect(try play("swim", until: "1s").roster.nodes.count == 12)
   }
-  @Test func aRunKeepsItsNumberOfMembers() throws {
+
+  @Test func `the number of members can't change during a run`() throws {
     var world = try play("swim", "set members 24", until: "1s")
     try world.apply(.set(parameter: "members", to: .int(24)), by: .learner)
     #expect(throws: CommandError.fixedNodeCount(parameter: "members", .int(24))) {
@@ -157,18 +180,19 @@ import Wording
     }
     #expect(throws: Diagnostic.self) { try play("swim", "nodes a b c", until: "1s") }
   }
-  @Test func aReplayCanHaveMoreMembersWithTheSameFaults() throws {
+
+  @Test func `a replay can apply the same faults to a larger cluster`() throws {
     var reader = ScenarioReader(systems: .netsplit)
     for (index, line) in ["system swim", "set members 12", "5s crash n7"].enumerated() {
       try reader.read(line, line: index + 1)
     }
     let run = try Run(
       name: "few", scenario: reader.finish(), branches: Branches(end: try Position(parsing: "20s")))
-    let more = Session.replay(run, as: "many", with: .set(parameter: "members", to: .int(24)))
-    let world = Playback(playing: more).world
+    let largerRun = Session.replay(run, as: "many", with: .set(parameter: "members", to: .int(24)))
+    let world = Playback(playing: largerRun).world
     #expect(world.roster.nodes.count == 24)
     #expect(world.column("member", of: "rumors") == [.text("n7")])
-    let lines = ScenarioText.print(more.scenario)
-    #expect(try ScenarioText.read(lines, systems: .netsplit).roster == more.scenario.roster)
+    let lines = ScenarioText.print(largerRun.scenario)
+    #expect(try ScenarioText.read(lines, systems: .netsplit).roster == largerRun.scenario.roster)
   }
 }

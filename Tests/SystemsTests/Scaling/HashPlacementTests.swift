@@ -5,26 +5,29 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of `HashPlacement`'s header. A, B, C and D are on the list; E and F are not.
+/// Tests each rule that `HashPlacement` documents. A, B, C and D start out as members, and E and F don't.
 @Suite struct HashPlacementTests {
   private static let system = "hash-placement"
   private static let servers = ["A", "B", "C", "D", "E", "F"]
+
   private func keys(_ world: any World) -> [Int] { Self.servers.map { number("keys", of: $0, in: world) } }
+
   private func number(_ field: String, of node: String, in world: any World) -> Int {
     if case .int(let number)? = world.field(node, field) { number } else { -1 }
   }
-  /// A share of the thousand keys, as their number.
+
+  /// Converts a percentage metric to a number of keys, out of 1,000.
   private func count(_ metric: String, in world: any World) -> Int {
     if case .percent(let ppm)? = world.global(metric) { ppm / 1_000 } else { -1 }
   }
 
-  // MARK: Where keys belong
+  // MARK: Key placement
 
-  @Test func `with the hash modulo the servers, a fifth one moves four keys in five`() throws {
+  @Test func `with hash mod N, adding a fifth server moves four out of five keys`() throws {
     let world = try play(Self.system, "set placement mod\n1s op admin join E")
     #expect(count("moved", in: world) == 805, "\(world.story)")
     #expect(keys(world) == [205, 208, 211, 197, 179, 0])
-    // Most of them went from one old server to another.
+    // Most of them moved between servers that were already members.
     #expect(world.rows(of: "moves")?.count == 16)
   }
 
@@ -42,7 +45,7 @@ import Wording
     #expect(Set(world.column("from", of: "moves")) == [.text("B")])
   }
 
-  @Test func `with one virtual node each, one neighbour takes all keys of a server that leaves`() throws {
+  @Test func `with one virtual node each, a single neighbor inherits all of a server's keys`() throws {
     let start = try play(Self.system, "set virtual_nodes 1", until: "5s")
     #expect(keys(start) == [285, 355, 345, 15, 0, 0], "\(start.story)")
     let world = try play(Self.system, "set virtual_nodes 1\n5s op admin leave B")
@@ -55,7 +58,7 @@ import Wording
     #expect(abs(keys(world)[4] - 333) < 35 && share < 3, "\(keys(world))")
   }
 
-  @Test func `every server knows where a key belongs, without asking another one`() throws {
+  @Test func `every server can find a key's owner without sending a message`() throws {
     let world = try play(Self.system, Self.servers.map { "1s op \($0) find 17" }.joined(separator: "\n"))
     #expect(Set(world.history.compactMap(\.output)).count == 1, "\(world.history)")
     #expect(world.sentKinds == [])
@@ -78,42 +81,42 @@ import Wording
 
   // MARK: How keys move
 
-  @Test func `until a key has arrived, clients look for it in vain`() throws {
+  @Test func `lookups miss until a key has reached its new owner`() throws {
     let script = "set placement mod\n1s op admin join E"
     #expect(count("misses", in: try play(Self.system, script, until: "900ms")) == 0)
     #expect(count("misses", in: try play(Self.system, script, until: "1200ms")) > 600)
     #expect(count("misses", in: try play(Self.system, script, until: "5s")) == 0)
   }
 
-  @Test func `a lost message loses keys only when nobody waits for the confirmation`() throws {
+  @Test func `a lost message loses keys only with confirm off`() throws {
     let script = "1s op admin join E\n1010ms link all loss 30%\n20s heal"
-    let careful = try play(Self.system, script, until: "40s")
-    #expect(careful.global("lost") == .int(0) && keys(careful)[4] == 196, "\(careful.story)")
-    let careless = try play(Self.system, "set confirm off\n" + script, until: "40s")
-    #expect(careless.global("lost") != .int(0), "\(careless.story)")
-    #expect(careless.violations == ["no key is lost"])
+    let withConfirm = try play(Self.system, script, until: "40s")
+    #expect(withConfirm.global("lost") == .int(0) && keys(withConfirm)[4] == 196, "\(withConfirm.story)")
+    let withoutConfirm = try play(Self.system, "set confirm off\n" + script, until: "40s")
+    #expect(withoutConfirm.global("lost") != .int(0), "\(withoutConfirm.story)")
+    #expect(withoutConfirm.violations == ["no key is lost"])
   }
 
-  @Test func `changes on both sides of a partition are joined when it is over`() throws {
+  @Test func `membership changes on both sides of a partition merge after it heals`() throws {
     let script = "1s partition A B C admin | D E F\n2s op admin leave B\n2s op D join E\n5s heal"
     let world = try play(Self.system, script, until: "15s")
     #expect(keys(world).map { $0 > 0 } == [true, false, true, true, true, false], "\(world.story)")
   }
 
-  @Test func `the last server stays, and unknown names are refused`() throws {
+  @Test func `the last server can't leave, and unknown servers are refused`() throws {
     let leaves = ["B", "C", "D", "A", "Z"].map { "1s op A leave \($0)" }.joined(separator: "\n")
     let world = try play(Self.system, leaves)
     #expect(world.history.map(\.status) == [.ok, .ok, .ok, .refused, .refused], "\(world.history)")
     #expect(keys(world)[0] == 1_000)
   }
 
-  @Test(.long) func `no fault that it survives loses a key or leaves one where it does not belong`() throws {
+  @Test(.long) func `tolerated faults never lose or misplace a key`() throws {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: Self.system), until: Instant(microseconds: 60_000_000))
     for seed in UInt64(0)..<8 {
-      let found = RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, demandsProgress: true)
+      let verdict = RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, demandsProgress: true)
       let command = "netsplit run \(Self.system) --seed \(seed) --faults \(seed) --until 60s"
-      #expect(found.violations.map(\.sentence) == [], "\(command)")
+      #expect(verdict.violations.map(\.sentence) == [], "\(command)")
     }
   }
 }

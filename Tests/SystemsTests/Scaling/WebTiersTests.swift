@@ -7,27 +7,31 @@ import Wording
 
 @testable import Systems
 
-/// The rules of `WebTiers`' header.
+/// Tests each rule that `WebTiers` documents.
 @Suite struct WebTiersTests {
   private static let system = "web-tiers"
-  /// 160 users a second, who come to web servers with one database.
-  private func shop(_ settings: String..., then more: String = "", until end: String = "10s") throws
+
+  /// Runs 160 requests per second against web servers that share one database.
+  private func shop(_ settings: String..., then extraLines: String = "", until end: String = "10s") throws
     -> any World
   {
     let nodes = "nodes users web1 web2 web3 web4 web5 web6 web7 web8 db1 db2"
-    let lines = [nodes, "set rate 160", "set databases 1"] + settings.map { "set \($0)" } + [more]
+    let lines = [nodes, "set rate 160", "set databases 1"] + settings.map { "set \($0)" } + [extraLines]
     return try play(Self.system, lines.joined(separator: "\n"), until: end)
   }
-  /// 120 users a second, and balancers before four web servers.
-  private func balanced(_ settings: String..., then more: String = "", until end: String = "20s") throws
+
+  /// Runs 120 requests per second against four web servers behind a load balancer.
+  private func balanced(_ settings: String..., then extraLines: String = "", until end: String = "20s") throws
     -> any World
   {
     let lines = [
       "nodes users lb1 lb2 web1 web2 web3 web4", "set rate 120", "set balancers 1", "set queue_cap 0",
     ]
     return try play(
-      Self.system, (lines + settings.map { "set \($0)" } + [more]).joined(separator: "\n"), until: end)
+      Self.system, (lines + settings.map { "set \($0)" } + [extraLines]).joined(separator: "\n"), until: end)
   }
+
+  /// Returns a metric as an integer, with times in milliseconds, or -1 if it has no value.
   private func number(_ name: String, _ world: any World) -> Int {
     switch world.global(name) {
     case .int(let value): value
@@ -35,18 +39,22 @@ import Wording
     default: -1
     }
   }
+
+  /// Returns a server's utilization in percent, or -1 if it has no value.
   private func busy(_ node: String, _ world: any World) -> Int {
     if case .percent(let ppm) = world.field(node, "busy") { ppm / 10_000 } else { -1 }
   }
 
-  @Test(.long) func `web servers add up until the database is full`() throws {
+  @Test(.long) func `throughput grows with web servers until the database saturates`() throws {
     let pages = try [1, 2, 4, 8].map { number("pages", try shop("web \($0)")) }
-    for (found, expected) in zip(pages, [50, 100, 120, 120]) {
-      #expect(abs(found - expected) <= expected / 8, "\(pages)")
+    for (actual, expected) in zip(pages, [50, 100, 120, 120]) {
+      #expect(abs(actual - expected) <= expected / 8, "\(pages)")
     }
-    let eight = try shop("web 8")
-    #expect(busy("db1", eight) >= 98 && busy("web1", eight) < 80)
-    #expect(eight.node("db1")?.inspection?.badge == "FULL" && eight.node("web1")?.inspection?.badge == "")
+    let eightServers = try shop("web 8")
+    #expect(busy("db1", eightServers) >= 98 && busy("web1", eightServers) < 80)
+    #expect(
+      eightServers.node("db1")?.inspection?.badge == "FULL"
+        && eightServers.node("web1")?.inspection?.badge == "")
   }
 
   @Test(.long) func `a cache or a second database takes the load off the first one`() throws {
@@ -54,23 +62,23 @@ import Wording
     #expect(number("pages", try shop("web 5", "databases 2")) >= 145)
   }
 
-  @Test func `who finds a full queue is turned away at once`() throws {
+  @Test func `a full queue rejects requests immediately`() throws {
     let world = try shop("web 1", "queue_cap 5")
-    // Six requests are work for 120 ms on average.
+    // Serving six requests takes 120 ms on average.
     #expect(number("latency_p99", world) < 400)
     #expect(world.series("failed").dropFirst(2).allSatisfy { $0 > 80 })
   }
 
-  @Test func `a larger web server costs more than small ones that do as much`() throws {
+  @Test func `one large web server costs more than small ones with the same capacity`() throws {
     #expect(number("cost", try shop("web 4", until: "1s")) == 9)
     #expect(number("cost", try shop("web 1", "workers 4", until: "1s")) == 15)
     #expect(number("pages", try shop("web 1", "workers 4", "cache on")) >= 145)
   }
 
   @Test(.long)
-  func `in turn, a slow server gets as many requests as the others, and its users give up`() throws {
-    let turns = try balanced("policy round_robin", "slow_web 4")
-    #expect(number("latency_p99", turns) >= 9_000 && number("latency_p50", turns) < 100)
+  func `round-robin overloads a slow server, and load-aware policies don't`() throws {
+    let roundRobin = try balanced("policy round_robin", "slow_web 4")
+    #expect(number("latency_p99", roundRobin) >= 9_000 && number("latency_p50", roundRobin) < 100)
     for policy in ["two_choices", "least_connections"] {
       let world = try balanced("policy \(policy)", "slow_web 4")
       #expect(number("latency_p99", world) <= 2_000, "\(policy)")
@@ -80,36 +88,38 @@ import Wording
 
   @Test(.long)
   func `a dead server does less harm than a slow one, because it fails the health check`() throws {
-    let dead = try balanced("policy round_robin", "slow_web 4", then: "1s crash web4")
-    #expect(number("latency_p99", dead) <= 1_500 && number("pages", dead) >= 105)
-    // It gets requests again once it has answered.
-    let back = try balanced("policy round_robin", then: "1s crash web4\n5s restart web4", until: "10s")
-    #expect(busy("web4", back) > 20)
+    let afterCrash = try balanced("policy round_robin", "slow_web 4", then: "1s crash web4")
+    #expect(number("latency_p99", afterCrash) <= 1_500 && number("pages", afterCrash) >= 105)
+    // The server gets requests again once it passes a health check.
+    let afterRestart = try balanced(
+      "policy round_robin", then: "1s crash web4\n5s restart web4", until: "10s")
+    #expect(busy("web4", afterRestart) > 20)
   }
 
-  @Test func `without its only balancer nobody gets a page, and a second one takes over`() throws {
-    let alone = try balanced(then: "3s crash lb1", until: "10s")
-    #expect(number("pages", alone) == 0)
-    let pair = try balanced("balancers 2", then: "3s crash lb1", until: "12s")
-    #expect(number("pages", pair) >= 105)
+  @Test func `a lone load balancer is a single point of failure, and a second one takes over`() throws {
+    let oneBalancer = try balanced(then: "3s crash lb1", until: "10s")
+    #expect(number("pages", oneBalancer) == 0)
+    let twoBalancers = try balanced("balancers 2", then: "3s crash lb1", until: "12s")
+    #expect(number("pages", twoBalancers) >= 105)
   }
 
-  @Test func `users come at the same times whatever becomes of them`() throws {
-    func come(_ world: any World) -> [Int] {
+  @Test func `users arrive at the same times regardless of how they're served`() throws {
+    func arrivalTimes(_ world: any World) -> [Int] {
       (0..<world.traceCount).filter {
         let event = world.traceEvent($0)
         return event.kind == .send && event.message?.kind == "request" && event.message?.from == NodeID(0)
       }.map { Int(world.traceEvent($0).time.microseconds) }
     }
-    let one = come(try shop("web 1", until: "3s"))
-    let eight = come(try shop("web 8", "policy random", until: "3s"))
-    #expect(one.count > 400 && one == eight)
+    let oneServer = arrivalTimes(try shop("web 1", until: "3s"))
+    let eightServers = arrivalTimes(try shop("web 8", "policy random", until: "3s"))
+    #expect(oneServer.count > 400 && oneServer == eightServers)
   }
 
   // MARK: Random faults
 
+  /// Returns each violation in these seeds, with the command that reproduces it.
   private func violations(_ options: String, _ settings: [Command], seeds: Range<UInt64>) throws
-    -> [(promise: String, command: String)]
+    -> [(guarantee: String, command: String)]
   {
     let entry = try Catalog.netsplit.entry(named: Self.system)
     let chaos = Chaos(entry, until: Instant(microseconds: 40_000_000), settings: settings, kinds: nil)
@@ -120,24 +130,26 @@ import Wording
       }
     }
   }
-  @Test(.long) func `no fault that it survives breaks a promise`() throws {
+
+  @Test(.long) func `tolerated faults violate no guarantee`() throws {
     let rate = Command.set(parameter: "rate", to: .int(20))
-    let found = try violations(" --set rate=20", [rate], seeds: 0..<8)
-    #expect(found.isEmpty, "\(found)")
+    let failures = try violations(" --set rate=20", [rate], seeds: 0..<8)
+    #expect(failures.isEmpty, "\(failures)")
   }
-  @Test(.long) func `with a slow server, to give in turn breaks the promise to the users`() throws {
+
+  @Test(.long) func `with a slow server, round-robin violates the latency guarantee`() throws {
     let settings: [Command] = [
       .set(parameter: "policy", to: .text("round_robin")), .set(parameter: "slow_web", to: .int(4)),
     ]
-    let found = try violations(" --set policy=round_robin --set slow_web=4", settings, seeds: 0..<1)
-    #expect(found.map(\.promise) == ["p99 latency is under a second"], "\(found)")
+    let failures = try violations(" --set policy=round_robin --set slow_web=4", settings, seeds: 0..<1)
+    #expect(failures.map(\.guarantee) == ["p99 latency is under a second"], "\(failures)")
   }
 }
 
-/// The figures of the textbooks, which the queues have to give: D4 and D5 of the oracles.
+/// Checks the simulated queues against textbook results from queueing theory.
 @Suite struct WebTiersTheoryTests {
-  /// The mean time from a request to its page, without the two messages of 1 ms, in units of a server's mean
-  /// work of 20 ms.
+  /// Returns the mean time from request to response, excluding 2 ms of network latency, as a multiple of the
+  /// 20 ms mean service time.
   private func sojourn(
     _ settings: String, web: Int = 1, rate: Int, seconds: Int, seed: UInt64 = 1
   ) throws -> Double {
@@ -152,50 +164,53 @@ import Wording
       \(settings)
       """
     let world = try play("web-tiers", seed: seed, script, until: "\(seconds)s")
-    var sent: [Int64] = []
-    var received: [Int64] = []
+    var sendTimes: [Int64] = []
+    var receiveTimes: [Int64] = []
     for index in 0..<world.traceCount {
       let event = world.traceEvent(index)
       switch (event.kind, event.message?.kind) {
-      case (.send, "request") where event.message?.from == NodeID(0): sent.append(event.time.microseconds)
+      case (.send, "request") where event.message?.from == NodeID(0):
+        sendTimes.append(event.time.microseconds)
       case (.receive, "response") where event.message?.to == NodeID(0):
-        received.append(event.time.microseconds)
+        receiveTimes.append(event.time.microseconds)
       default: break
       }
     }
-    // The sum of the stays needs no pairs. The few who are still there at the end came last.
-    let all = received.reduce(0, +) - sent.prefix(received.count).reduce(0, +)
-    return (Double(all) / Double(received.count) - 2_000) / 20_000
+    // The total doesn't depend on which response belongs to which request. The few requests that are still
+    // outstanding are taken to be the latest ones.
+    let totalTime = receiveTimes.reduce(0, +) - sendTimes.prefix(receiveTimes.count).reduce(0, +)
+    return (Double(totalTime) / Double(receiveTimes.count) - 2_000) / 20_000
   }
 
-  /// W = 1 / (mu - lambda) for one worker. For more, Erlang's C formula gives the waiting.
+  /// With one worker, W = 1 / (mu - lambda). With more, the waiting time follows from the Erlang C formula.
   @Test(
     .long,
     arguments: [
       (workers: 1, rate: 25, expected: 2.0), (2, 50, 1.3333), (2, 80, 2.7778), (3, 120, 2.0787),
       (5, 200, 1.5541),
-    ]) func `a server is the queue M/M/c`(_ workers: Int, _ rate: Int, _ expected: Double) throws
+    ]) func `a server behaves like an M/M/c queue`(_ workers: Int, _ rate: Int, _ expected: Double) throws
   {
     let runs = try (UInt64(1)...3).map { seed in
       try sojourn("set workers \(workers)", rate: rate, seconds: 24_000 / rate, seed: seed)
     }
-    let found = runs.reduce(0, +) / 3
-    #expect(abs(found - expected) < expected * 0.1, "\(runs), expected \(expected)")
+    let mean = runs.reduce(0, +) / 3
+    #expect(abs(mean - expected) < expected * 0.1, "\(runs), expected \(expected)")
   }
 
-  /// For very many servers at 80 % load: 5 with one random choice, 1.9474 with two. With 50 servers it is a
-  /// little more.
-  @Test(.long) func `two random choices give the waiting of the supermarket model`() throws {
-    let two = try sojourn("set policy two_choices", web: 50, rate: 2_000, seconds: 10)
-    #expect(abs(two - 1.9474) < 0.15, "\(two)")
-    let least = try sojourn("set policy least_connections", web: 50, rate: 2_000, seconds: 5)
-    #expect(least < two, "\(least)")
+  /// In the limit of many servers at 80% load, the sojourn time is 5 with one random choice and 1.9474 with
+  /// two. With 50 servers it's slightly higher.
+  @Test(.long) func `two random choices match the supermarket model`() throws {
+    let twoChoices = try sojourn("set policy two_choices", web: 50, rate: 2_000, seconds: 10)
+    #expect(abs(twoChoices - 1.9474) < 0.15, "\(twoChoices)")
+    let leastConnections = try sojourn("set policy least_connections", web: 50, rate: 2_000, seconds: 5)
+    #expect(leastConnections < twoChoices, "\(leastConnections)")
   }
-  @Test(.long) func `one random choice is as bad as a queue of one's own`() throws {
+
+  @Test(.long) func `one random choice performs like independent M/M/1 queues`() throws {
     let random = try sojourn("set policy random", web: 10, rate: 250, seconds: 60)
     #expect(abs(random - 2) < 0.2, "\(random)")
-    // In turn, the requests come to each server more evenly than by chance.
-    let turns = try sojourn("set policy round_robin", web: 10, rate: 250, seconds: 60)
-    #expect(turns < random && turns > 1, "\(turns)")
+    // Round-robin spaces out each server's requests more evenly than random choice does.
+    let roundRobin = try sojourn("set policy round_robin", web: 10, rate: 250, seconds: 60)
+    #expect(roundRobin < random && roundRobin > 1, "\(roundRobin)")
   }
 }

@@ -1,15 +1,17 @@
 import Engine
 
-/// Five servers that answer as one store: no acknowledged write is lost, and no read is stale.
+/// A key-value store replicated with Raft, in which no acknowledged write is lost and no read is stale.
 ///
-/// Each server applies the committed entries of its Raft log to its own copy of the store. The leader answers
-/// a write when it has applied it. It answers a read when a majority has confirmed that it still leads. Each
-/// rule that is on by default can be turned off, which breaks one of the guarantees. PreVote and CheckQuorum
-/// are off by default, as in the paper. They keep the cluster available when links fail in one direction.
+/// Each server applies the committed entries of its log to its own copy of the store. The leader acknowledges
+/// a write after applying it, and serves a read after a majority has confirmed that it's still the leader.
+/// Each rule that's on by default can be turned off, which breaks one of the guarantees. PreVote and
+/// CheckQuorum are off by default, as in the paper. They keep the cluster available when links fail in only
+/// one direction.
 ///
-/// Sessions and reads follow §6.3 and §6.4 of Ongaro's dissertation.
+/// Client sessions and reads follow §6.3 and §6.4 of Ongaro's dissertation.
 struct Raft: System {
   enum Reads: String, CaseIterable, Sendable { case confirmed, local }
+
   var rules = RaftRules()
   var sessions = true
   var reads = Reads.confirmed
@@ -17,6 +19,7 @@ struct Raft: System {
   var servers = 5
 
   init() {}
+
   static let description = SystemDescription(
     name: "raft", version: 3, title: "Raft consensus",
     summary:
@@ -27,11 +30,13 @@ struct Raft: System {
     ],
     leftOut: "membership changes, snapshots, and session expiry",
     shape: .ring, nodes: ["n1", "n2", "n3", "n4", "n5"],
-    clients: ["n1", "n4"].enumerated().map {
-      Client(name: ["west", "east"][$0], near: $1, timeout: .milliseconds(500), tries: 4)
-    },
+    clients: [
+      Client(name: "west", near: "n1", timeout: .milliseconds(500), tries: 4),
+      Client(name: "east", near: "n4", timeout: .milliseconds(500), tries: 4),
+    ],
     examples: ["write cart book", "write cart lamp", "read cart"], epoch: "term",
     leader: "leader", strip: "log", firstVoter: 0)
+
   static let parameters: [Parameter<Raft>] = [
     .time(
       "timeout", \.rules.timeout, .milliseconds(10)...(.seconds(60)),
@@ -64,6 +69,7 @@ struct Raft: System {
       "sending", \.rules.sending, .zero...(.seconds(1)), "how long the leader takes to send one message"),
     .nodes("servers", \.servers, 1...15, "the number of servers in the cluster"),
   ]
+
   static let metrics: [Metric<Raft>] = [
     Metric("throughput", .int, "writes applied by the leader in the last second") { run in
       let leaders = run.replicas.compactMap(\.process).filter { $0.raft.role == .leader }
@@ -71,6 +77,7 @@ struct Raft: System {
       return .int(leader?.recent.count(at: run.now.microseconds) ?? 0)
     }
   ]
+
   static let tables: [Table<Raft>] = [
     Table(
       "entries", "every entry of every log",
@@ -82,10 +89,10 @@ struct Raft: System {
       ]
     ) { run in
       run.replicas.flatMap { replica in
-        (replica.disk?.log.entries ?? []).enumerated().map { place, entry in
-          let isCommitted = place < replica.process?.raft.commitIndex ?? 0
+        (replica.disk?.log.entries ?? []).enumerated().map { offset, entry in
+          let isCommitted = offset < replica.process?.raft.commitIndex ?? 0
           let command = entry.command.map { Value.text("\($0)") } ?? .none
-          return [.node(replica.id), .int(place + 1), .int(entry.term), command, .bool(isCommitted)]
+          return [.node(replica.id), .int(offset + 1), .int(entry.term), command, .bool(isCommitted)]
         }
       }
     },
@@ -102,11 +109,11 @@ struct Raft: System {
       let servers = run.replicas.compactMap(\.process?.raft)
       let leader = servers.filter { $0.role == .leader }.max { $0.disk.currentTerm < $1.disk.currentTerm }
       return servers.flatMap { server -> [[Value]] in
-        let matched = leader?.matched(by: server.id).map {
-          [Value.node(server.id), .text("matched"), .int($0)]
+        var rows: [[Value]] = [[.node(server.id), .text("committed"), .int(server.commitIndex)]]
+        if let matchIndex = leader?.matched(by: server.id) {
+          rows.append([.node(server.id), .text("matched"), .int(matchIndex)])
         }
-        return [[.node(server.id), .text("committed"), .int(server.commitIndex)]]
-          + (matched.map { [$0] } ?? [])
+        return rows
       }
     },
     Table(
@@ -120,11 +127,12 @@ struct Raft: System {
     ) { run in
       let logs = run.replicas.map { ($0.disk?.log.entries ?? [], $0.process?.raft.commitIndex ?? 0) }
       return run.history.filter { $0.effect == .write }.map { write in
-        let places = logs.compactMap { entries, commitIndex in
+        // One element for each log that has the write: whether it's committed there.
+        let commitFlags = logs.compactMap { entries, commitIndex in
           entries.firstIndex { $0.serial == write.number }.map { $0 < commitIndex }
         }
-        let isCommitted = places.contains(true)
-        return [write.input ?? .none, .text(write.status.text), .int(places.count), .bool(isCommitted)]
+        let isCommitted = commitFlags.contains(true)
+        return [write.input ?? .none, .text(write.status.text), .int(commitFlags.count), .bool(isCommitted)]
       }
     },
     Table(
@@ -134,14 +142,17 @@ struct Raft: System {
         FieldSchema("b", .node, "the other server"),
       ]
     ) { run in
-      let logs = run.replicas.map { ($0.id, $0.disk?.log.entries ?? []) }
-      return logs.flatMap { a, one in
-        logs.filter { a < $0.0 }.flatMap { b, other in
-          zip(one, other).enumerated().filter { $1.0.term != $1.1.term }.map { place, _ in
-            [.int(place + 1), .node(a), .node(b)]
+      let logs = run.replicas.map { (id: $0.id, entries: $0.disk?.log.entries ?? []) }
+      var rows: [[Value]] = []
+      for first in logs {
+        for second in logs where first.id < second.id {
+          let sharedCount = min(first.entries.count, second.entries.count)
+          for offset in 0..<sharedCount where first.entries[offset].term != second.entries[offset].term {
+            rows.append([.int(offset + 1), .node(first.id), .node(second.id)])
           }
         }
       }
+      return rows
     },
     Table(
       "electable", "every server whose log is up to date enough to win an election",
@@ -150,13 +161,14 @@ struct Raft: System {
         FieldSchema("votes", .int, "how many servers could vote for it, including itself"),
       ]
     ) { run in
-      let ends = run.replicas.map { ($0.id, $0.disk?.log.end ?? LogPosition(term: 0, index: 0)) }
+      let ends = run.replicas.map { (node: $0.id, end: $0.disk?.log.end ?? LogPosition(term: 0, index: 0)) }
       return ends.compactMap { node, end in
-        let votes = run.system.rules.restriction ? ends.count { $0.1 <= end } : ends.count
+        let votes = run.system.rules.restriction ? ends.count { $0.end <= end } : ends.count
         return votes > ends.count / 2 ? [.node(node), .int(votes)] : nil
       }
     },
   ]
+
   static let series: [Series<Raft>] = [
     Series("elections", "elections started in that second", unit: .perSecond, chart: "Elections") { run in
       let counts = run.replicas.compactMap { replica in
@@ -167,11 +179,14 @@ struct Raft: System {
       }
     }
   ]
+
   static let invariants =
     Store.safety + [
       Invariant<Store>("no write takes effect twice") { stores in stores.allSatisfy { $0.mostEffects <= 1 } }
     ]
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+
   static let eventualInvariants = [
     Invariant<Store>("there is one leader, and every server follows it") { stores in
       let leaders = stores.filter { $0.raft.role == .leader }.map(\.raft.id)
@@ -181,19 +196,27 @@ struct Raft: System {
       stores.allSatisfy { $0.disk.log.end == stores[0].disk.log.end }
     },
   ]
+
   static let progressProperties = [
     ProgressProperty<Store>("a majority responds to the leader", atLeastEvery: .seconds(1)) { stores in
       stores.filter { $0.raft.role == .leader }.map(\.raft.confirmed).max() ?? 0
     }
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Store.Disk>) -> Store {
     var disk = Store.Disk()
-    if case .restart(let kept) = power { disk = kept }
+    if case .restart(let savedDisk) = power { disk = savedDisk }
     return Store(raft: RaftServer(id: id, servers: nodes, rules: rules, disk: disk), settings: self)
   }
-  func adjust(_ node: inout Store) { (node.settings, node.raft.rules) = (self, rules) }
+
+  func adjust(_ node: inout Store) {
+    node.settings = self
+    node.raft.rules = rules
+  }
+
   func epoch(of node: Store) -> Int? { node.disk.currentTerm }
-  /// The most up-to-date log has all committed entries, and every later leader will have them.
+
+  /// The most up-to-date log contains every committed entry, and so will the log of every future leader.
   func survivingWrites(in replicas: [Replica<Store>]) -> SurvivingWrites {
     let log = replicas.compactMap(\.disk?.log).max { $0.end < $1.end }
     return .numbers(log?.entries.compactMap(\.serial) ?? [])
@@ -210,22 +233,26 @@ struct Raft: System {
     fileprivate(set) var raft: RaftServer<Store>
     fileprivate var settings: Raft
     private var values: [String: String] = [:]
-    /// How often each operation has taken effect here, by its number, and the largest of these counts.
+    /// How many times each write has been applied on this server, by operation number.
     fileprivate private(set) var effects: [Int: Int] = [:]
+    /// The largest value in `applyCounts`.
     fileprivate private(set) var mostEffects = 0
-    /// When writes took effect here.
+    /// The recently applied writes, for the `throughput` metric.
     fileprivate private(set) var recent = SlidingWindowCounter()
-    /// On a leader, the writes that wait for their entries, by index, and the reads that wait.
+    /// On a leader: the writes that are waiting for their entries to be applied, by log index.
     private var writes: [Int: CallID] = [:]
-    private var reads: [(key: String, call: CallID, point: RaftServer<Store>.ReadPoint)] = []
-    /// The requests that came while no leader was known.
+    /// On a leader: the reads that are waiting for a majority to confirm its leadership.
+    private var reads: [(key: String, call: CallID, readIndex: RaftServer<Store>.ReadPoint)] = []
+    /// The requests that are waiting for a leader to be known.
     private var early: [(request: Request, call: CallID)] = []
 
     fileprivate init(raft: RaftServer<Store>, settings: Raft) {
       self.raft = raft
       self.settings = settings
     }
+
     var disk: Disk { raft.disk }
+
     static func message(_ message: Message) -> Message { message }
     static func timer(_ timer: Timer) -> Timer { timer }
 
@@ -260,6 +287,7 @@ struct Raft: System {
         .list(node.values.sorted { $0.key < $1.key }.map { .text("\($0.key)=\($0.value)") })
       },
     ]
+
     var badge: Badge {
       switch raft.role {
       case .leader: Badge("LEAD", tone: .strong)
@@ -268,41 +296,57 @@ struct Raft: System {
       case .follower: Badge("FOLL")
       }
     }
+
     mutating func start(_ io: inout Effects<Self>) { raft.start(&io) }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       raft.wake(timer, &io)
       proceed(&io)
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       if case .forward(let request, let call) = message {
-        // Who no longer leads drops the request, because two servers could hand it to each other for ever.
+        // A former leader drops the request, or two servers could forward it to each other forever.
         if raft.role == .leader { take(request, call, &io) }
       } else {
         raft.receive(message, from: sender, &io)
       }
       proceed(&io)
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       early.append((request, call))
       proceed(&io)
     }
+
     mutating func keepMeasures(of last: Self) { raft.keepMeasures(of: last.raft) }
 
-    /// Does what has become possible: applies entries, answers clients, and hands on what waits for a leader.
+    /// Routes queued requests to the leader, applies committed entries and responds to waiting clients.
     private mutating func proceed(_ io: inout Effects<Self>) {
       if let leader = raft.leader {
-        for (request, call) in early where leader != raft.id { io.send(.forward(request, call), to: leader) }
-        for (request, call) in early where leader == raft.id { take(request, call, &io) }
+        for (request, call) in early {
+          if leader == raft.id {
+            take(request, call, &io)
+          } else {
+            io.send(.forward(request, call), to: leader)
+          }
+        }
         early = []
       }
-      if raft.role != .leader { (writes, reads) = ([:], []) }  // the clients ask again
+      if raft.role != .leader {
+        // The clients will time out and retry.
+        writes = [:]
+        reads = []
+      }
       while let (index, entry) = raft.nextCommitted() {
         apply(entry, at: io.monotonic)
         if let call = writes.removeValue(forKey: index) { io.reply(.none, to: call) }
       }
-      for read in reads where raft.isReady(read.point) { answer(read.key, read.call, &io) }
-      reads.removeAll { raft.isReady($0.point) }
+      for read in reads where raft.isReady(read.readIndex) { answer(read.key, read.call, &io) }
+      reads.removeAll { raft.isReady($0.readIndex) }
     }
+
+    /// Handles a client's request on the leader.
     private mutating func take(_ request: Request, _ call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .read(let key) where settings.reads == .local: answer(key, call, &io)
@@ -313,15 +357,17 @@ struct Raft: System {
         writes[index] = call
       }
     }
+
     private mutating func apply(_ entry: RaftEntry<Command>, at time: Instant) {
       guard case .write(let key, let value)? = entry.command, let serial = entry.serial else { return }
       let count = effects[serial, default: 0]
-      if count > 0, settings.sessions { return }  // a session takes each command once (§8)
+      if count > 0, settings.sessions { return }  // sessions apply each command only once (§8)
       values[key] = value
       effects[serial] = count + 1
       mostEffects = max(mostEffects, count + 1)
       recent.note(time.microseconds)
     }
+
     private func answer(_ key: String, _ call: CallID, _ io: inout Effects<Self>) {
       io.reply(values[key].map(Value.text) ?? .none, to: call)
     }

@@ -1,19 +1,21 @@
 import Engine
 
-/// What Raft servers send each other.
+/// The messages that Raft servers exchange.
 enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKinds {
-  /// RequestVote, with the end of the candidate's log.
+  /// `lastLog` is the position of the candidate's last log entry.
   case requestVote(term: Int, lastLog: LogPosition)
   case voteReply(term: Int, granted: Bool)
   case appendEntries(AppendEntries<Command>)
-  /// `index` is the last entry that both logs have; if they do not match, the last that both can have.
+  /// On success, `index` is the last entry that matches the leader's log. On failure, it's the last entry
+  /// that might match. `round` echoes the request's heartbeat round.
   case appendReply(term: Int, ok: Bool, index: Int, round: Int)
-  /// A client's request that a follower hands on to the leader.
+  /// A client's request, forwarded to the leader by a follower.
   case forward(Command, CallID)
   /// PreVote: would you vote for me in `term`? The sender hasn't started that term yet.
   case preVote(term: Int, lastLog: LogPosition)
   /// `term` is the proposed term if the pre-vote is granted, and the sender's current term if it isn't.
   case preVoteReply(term: Int, granted: Bool)
+
   /// The sender's current term, if the message carries it.
   var term: Int? {
     switch self {
@@ -25,13 +27,16 @@ enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKinds {
   }
 }
 
-/// Entries of a leader's log, from the one after `prevLog` on.
+/// The arguments of the AppendEntries RPC (Figure 2). A heartbeat has no entries.
 struct AppendEntries<Command: CustomStringConvertible & Sendable>: Readable, Sendable {
   let term: Int
+  /// The position of the entry just before `entries`.
   let prevLog: LogPosition
   let entries: [RaftEntry<Command>]
   let committed: Int
+  /// The leader's heartbeat round. Replies echo it, which lets the leader confirm reads.
   let round: Int
+
   var fields: [Field] {
     [
       Field(name: "term", value: .int(term)), Field(name: "prevLog", value: .text("\(prevLog)")),

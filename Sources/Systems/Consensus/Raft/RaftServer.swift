@@ -1,88 +1,109 @@
 import Engine
 
-/// A server of a group that agrees on one log: a committed entry stays in it for ever, at the same index.
+/// The Raft consensus module of one server. Once an entry is committed, it stays at its log index forever.
 ///
-/// This is Figure 2 of the paper. Names, rules and the numbers of sections are those of its extended version.
-/// The node around a server hands it messages and timers, and applies what `nextCommitted` returns.
-/// Source: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014.
-/// PreVote and CheckQuorum follow sections 9.6, 6.2 and 4.2.3 of Ongaro's dissertation (Stanford, 2014).
+/// The host node passes in messages and timers, and applies the entries that `nextCommitted()` returns.
+///
+/// This implements Figure 2 of Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm",
+/// USENIX ATC 2014. Names and section numbers refer to the extended version. PreVote and CheckQuorum follow
+/// §9.6, §6.2 and §4.2.3 of Ongaro's dissertation (Stanford, 2014).
 struct RaftServer<Host: RaftHost>: Sendable {
   typealias Message = RaftMessage<Host.Command>
+
   enum Role: String, Sendable { case follower, precandidate, candidate, leader }
-  /// What a read waits for: an answer to this round of heartbeats, and the entry at this index.
-  struct ReadPoint: Sendable { let round: Int, index: Int }
+
+  /// The condition for serving a read: a majority has acknowledged heartbeat `round`, and the entry at
+  /// `index` has been applied.
+  struct ReadPoint: Sendable {
+    let round: Int
+    let index: Int
+  }
 
   let id: NodeID
   let peers: [NodeID]
   var rules: RaftRules
+
   // Persistent state on all servers
   private(set) var disk: RaftDisk<Host.Command>
+
   // Volatile state on all servers
   private(set) var commitIndex = 0
   private(set) var lastApplied = 0
   private(set) var role = Role.follower
   private(set) var leader: NodeID?
   private(set) var votes: [NodeID] = []
-  // Volatile state on leaders, new after each election
+
+  // Volatile state on leaders, reinitialized after each election
   private var nextIndex: [NodeID: Int] = [:]
   private var matchIndex: [NodeID: Int] = [:]
-  /// The number of the last round of heartbeats, and of the last one that each follower has answered.
+  /// The number of the latest heartbeat round.
   private var round = 0
+  /// The latest heartbeat round that each follower has acknowledged.
   private var answered: [NodeID: Int] = [:]
-  /// The followers to which the leader has yet to send something, if sending takes it time (`sending`).
+  /// The followers that are waiting their turn for a message. Used only if `config.sendTime` isn't zero.
   private var unsent: [NodeID] = []
-  /// The index of the empty entry with which this leader began its term.
+  /// The index of the no-op entry that started this leader's term, or 0 if there is none.
   private var firstIndex = 0
   /// When this server last heard from the leader of its term, on its monotonic clock.
   private var lastHeartbeat = Instant.zero
-  /// On a leader, when each follower last answered.
+  /// On a leader: when each follower last replied.
   private var lastAnswer: [NodeID: Instant] = [:]
   private(set) var measures = RaftMeasures()
 
-  init(id: NodeID, servers: [NodeID], rules: RaftRules, disk: RaftDisk<Host.Command>) {
+  init(id: NodeID, servers: [NodeID], rules config: RaftRules, disk: RaftDisk<Host.Command>) {
     self.id = id
-    self.rules = rules
+    self.rules = config
     self.disk = disk
     peers = servers.filter { $0 != id }
-    if !rules.persistVotes { self.disk.votedFor = nil }
+    if !config.persistVotes { self.disk.votedFor = nil }
   }
+
   private var majority: Int { (peers.count + 1) / 2 + 1 }
-  /// The last entry that this server knows a follower to have; nil if it does not lead.
+
+  /// Returns the index of the last entry known to be replicated on `peer`, or nil if this server isn't the
+  /// leader or `peer` is this server.
   func matched(by peer: NodeID) -> Int? {
     role == .leader && peer != id ? matchIndex[peer, default: 0] : nil
   }
-  /// The largest number that a majority has reached; `own` is that of this server.
-  private func reached(_ numbers: [NodeID: Int], own: Int) -> Int {
-    (peers.map { numbers[$0, default: 0] } + [own]).sorted(by: >)[majority - 1]
+
+  /// Returns the highest value that a majority has reached, given each peer's value and this server's own.
+  private func reached(_ values: [NodeID: Int], own ownValue: Int) -> Int {
+    (peers.map { values[$0, default: 0] } + [ownValue]).sorted(by: >)[majority - 1]
   }
 
   mutating func start(_ io: inout Effects<Host>) { waitForLeader(&io) }
+
   mutating func wake(_ timer: RaftTimer, _ io: inout Effects<Host>) {
     switch timer {
     case .election where role == .leader: break
     case .election: if rules.preVote { becomePreCandidate(&io) } else { stand(&io) }
     case .heartbeat where role != .leader: break
     case .heartbeat:
-      guard rules.checkQuorum, !hearsMajority(at: io.monotonic) else { return beat(&io) }
-      io.note("steps down: it hasn't heard from a majority for \(rules.timeout)")
-      stepDown(&io)
+      if rules.checkQuorum, !hearsMajority(at: io.monotonic) {
+        io.note("steps down: it hasn't heard from a majority for \(rules.timeout)")
+        stepDown(&io)
+      } else {
+        beat(&io)
+      }
     case .send: if role == .leader { sendNext(&io) }
     }
   }
+
   mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Host>) {
     if case .requestVote(let term, _) = message, rules.checkQuorum, hasLiveLeader(at: io.monotonic) {
       // A leader that lost its majority steps down on its own, so nobody needs to depose it.
-      return io.note("ignores \(sender)'s request for a vote in term \(term): the leader is still alive")
+      io.note("ignores \(sender)'s request for a vote in term \(term): the leader is still alive")
+      return
     }
     if let term = message.term, term > disk.currentTerm { becomeFollower(of: term, &io) }  // §5.1
     switch message {
-    case .requestVote(let term, let last): answer(sender, term, last, &io)
+    case .requestVote(let term, let lastLog): answer(sender, term, lastLog, &io)
     case .voteReply(let term, let isGranted):
       guard isGranted, role == .candidate, term == disk.currentTerm, !votes.contains(sender) else { return }
       votes.append(sender)
       if votes.count >= majority { lead(&io) }  // §5.2
-    case .preVote(let term, let last):
-      let isGranted = term > disk.currentTerm && isUpToDate(last) && !hasLiveLeader(at: io.monotonic)
+    case .preVote(let term, let lastLog):
+      let isGranted = term > disk.currentTerm && isUpToDate(lastLog) && !hasLiveLeader(at: io.monotonic)
       send(.preVoteReply(term: isGranted ? term : disk.currentTerm, granted: isGranted), to: sender, &io)
     case .preVoteReply(let term, let isGranted):
       guard isGranted, role == .precandidate, term == disk.currentTerm + 1 else { return }
@@ -93,7 +114,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
       guard role == .leader, term == disk.currentTerm else { return }
       lastAnswer[sender] = io.monotonic
       answered[sender] = max(answered[sender, default: 0], round)
-      // The leader's own log can be shorter if its disk was wiped.
+      // The follower's log can be longer than the leader's if the leader's disk was wiped.
       learn(sender, has: min(index, disk.log.count), isMatch, &io)
     case .forward: return
     }
@@ -101,14 +122,18 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   // MARK: Leader election (§5.2)
 
-  /// Waits for a leader. The time is random, so that seldom two servers stand for election at once.
+  /// Restarts the election timer. The timeout is randomized to make split votes rare.
   private func waitForLeader(_ io: inout Effects<Host>) {
-    let chance = io.random.duration(.zero...rules.spread)
-    io.setTimer(Host.timer(.election), after: rules.timeout + chance)
+    let jitter = io.random.duration(.zero...rules.spread)
+    io.setTimer(Host.timer(.election), after: rules.timeout + jitter)
   }
+
   /// Asks whether an election could succeed, without starting a term that would depose a healthy leader.
   private mutating func becomePreCandidate(_ io: inout Effects<Host>) {
-    if majority == 1 { return stand(&io) }
+    if majority == 1 {
+      stand(&io)
+      return
+    }
     role = .precandidate
     leader = nil
     votes = [id]
@@ -117,42 +142,53 @@ struct RaftServer<Host: RaftHost>: Sendable {
     io.note("times out and asks whether it could win term \(term)")
     for peer in peers { send(.preVote(term: term, lastLog: disk.log.end), to: peer, &io) }
   }
-  /// Whether this server leads, or has heard from its leader within the minimum election timeout.
+
+  /// Whether this server is the leader, or has heard from one within the minimum election timeout.
   private func hasLiveLeader(at now: Instant) -> Bool {
     role == .leader || (leader != nil && now - lastHeartbeat < rules.timeout)
   }
-  /// Whether a majority, counting this leader, has answered within the minimum election timeout.
+
+  /// Whether a majority, including this leader, has replied within the minimum election timeout.
   private func hearsMajority(at now: Instant) -> Bool {
     1 + peers.count { now - lastAnswer[$0, default: .zero] < rules.timeout } >= majority
   }
-  /// Whether a log that ends at `last` passes the election restriction (§5.4.1).
-  private func isUpToDate(_ last: LogPosition) -> Bool { !rules.restriction || last >= disk.log.end }
+
+  /// Whether a log that ends at `lastLog` satisfies the election restriction (§5.4.1).
+  private func isUpToDate(_ lastLog: LogPosition) -> Bool { !rules.restriction || lastLog >= disk.log.end }
 
   private mutating func stand(_ io: inout Effects<Host>) {
     disk.currentTerm += 1
     disk.votedFor = id
-    (role, leader, votes) = (.candidate, nil, [id])
+    role = .candidate
+    leader = nil
+    votes = [id]
     measures.elections.count(at: io.monotonic.microseconds)
     waitForLeader(&io)
-    if votes.count >= majority { return lead(&io) }
+    if votes.count >= majority {
+      lead(&io)
+      return
+    }
     io.note("times out and starts an election for term \(disk.currentTerm)")
     for peer in peers { send(.requestVote(term: disk.currentTerm, lastLog: disk.log.end), to: peer, &io) }
   }
+
   private mutating func answer(
-    _ candidate: NodeID, _ term: Int, _ last: LogPosition, _ io: inout Effects<Host>
+    _ candidate: NodeID, _ term: Int, _ lastLog: LogPosition, _ io: inout Effects<Host>
   ) {
-    let isFree = term == disk.currentTerm && (disk.votedFor ?? candidate) == candidate  // one vote in a term
-    let isAsNew = isUpToDate(last)
-    if isFree, isAsNew {
+    let canVote = term == disk.currentTerm && (disk.votedFor ?? candidate) == candidate  // one vote per term
+    let isLogCurrent = isUpToDate(lastLog)
+    if canVote, isLogCurrent {
       disk.votedFor = candidate
       waitForLeader(&io)
-    } else if isFree {
-      io.note("denies \(candidate) its vote: that log ends at \(last), behind its own at \(disk.log.end)")
+    } else if canVote {
+      io.note("denies \(candidate) its vote: that log ends at \(lastLog), behind its own at \(disk.log.end)")
     }
-    send(.voteReply(term: disk.currentTerm, granted: isFree && isAsNew), to: candidate, &io)
+    send(.voteReply(term: disk.currentTerm, granted: canVote && isLogCurrent), to: candidate, &io)
   }
+
   private mutating func lead(_ io: inout Effects<Host>) {
-    (role, leader) = (.leader, id)
+    role = .leader
+    leader = id
     nextIndex = [:]
     matchIndex = [:]
     answered = [:]
@@ -166,21 +202,23 @@ struct RaftServer<Host: RaftHost>: Sendable {
     io.note("wins the election for term \(disk.currentTerm) with \(votes.count) of \(peers.count + 1) votes")
     measures.won.insert(disk.currentTerm)
     measures.lastWon = disk.currentTerm
-    // Only an entry of its own term tells a leader which entries are committed (§8).
+    // A new leader doesn't know which entries are committed until it commits one from its own term (§8).
     if rules.noop { disk.log.append(RaftEntry(term: disk.currentTerm, command: nil, serial: nil)) }
     firstIndex = rules.noop ? disk.log.count : 0
     measures.written = disk.log.mark(at: disk.log.count)
     beat(&io)
     advanceCommitIndex()
   }
-  /// Follows the term of a message, which is later than this server's own (§5.1).
+
+  /// Moves to a newer term that another server has reported (§5.1).
   private mutating func becomeFollower(of term: Int, _ io: inout Effects<Host>) {
     if role == .leader { io.note("steps down: term \(term) is newer than its term \(disk.currentTerm)") }
     stepDown(&io)
     disk.currentTerm = term
     disk.votedFor = nil
   }
-  /// Becomes a follower that knows of no leader. The term and the vote stay as they are.
+
+  /// Becomes a follower with no known leader, keeping the current term and vote.
   private mutating func stepDown(_ io: inout Effects<Host>) {
     if role == .leader {
       io.cancel(Host.timer(.heartbeat))
@@ -193,7 +231,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   // MARK: Log replication (§5.3), on a leader
 
-  /// Appends a client's command to the log of this leader, and returns the index of its entry.
+  /// Appends a client's command to the leader's log, starts replicating it and returns its index.
   mutating func submit(_ command: Host.Command, serial: Int, _ io: inout Effects<Host>) -> Int {
     disk.log.append(RaftEntry(term: disk.currentTerm, command: command, serial: serial))
     measures.written = disk.log.mark(at: disk.log.count)
@@ -201,13 +239,18 @@ struct RaftServer<Host: RaftHost>: Sendable {
     advanceCommitIndex()
     return disk.log.count
   }
-  /// Begins a read at this leader, with a round of heartbeats that shows whether it still leads (§8).
+
+  /// Starts a linearizable read by sending a round of heartbeats to confirm that this server is still the
+  /// leader (§8).
   mutating func beginRead(_ io: inout Effects<Host>) -> ReadPoint {
     beat(&io)
     return ReadPoint(round: round, index: max(commitIndex, firstIndex))
   }
+
+  /// Whether a read that was started with `beginRead(_:)` can now be served.
   func isReady(_ read: ReadPoint) -> Bool { lastApplied >= read.index && confirmed >= read.round }
-  /// The last round of heartbeats that a majority has answered.
+
+  /// The latest heartbeat round that a majority has acknowledged.
   var confirmed: Int { reached(answered, own: round) }
 
   private mutating func beat(_ io: inout Effects<Host>) {
@@ -215,14 +258,19 @@ struct RaftServer<Host: RaftHost>: Sendable {
     for peer in peers { replicate(to: peer, &io) }
     io.setTimer(Host.timer(.heartbeat), after: rules.heartbeat)
   }
-  /// Sends what comes next for this peer, at once or when its turn comes.
+
+  /// Sends `peer` its next entries, or queues it if sending takes time.
   private mutating func replicate(to peer: NodeID, _ io: inout Effects<Host>) {
-    if rules.sending == .zero { return sendEntries(to: peer, &io) }
+    if rules.sending == .zero {
+      sendEntries(to: peer, &io)
+      return
+    }
     guard !unsent.contains(peer) else { return }
     unsent.append(peer)
     if unsent.count == 1 { io.setTimer(Host.timer(.send), after: rules.sending) }
   }
-  /// Sends one message to the peer whose turn it is, and goes on with the next one.
+
+  /// Sends one message to the first queued peer, and schedules the next send.
   private mutating func sendNext(_ io: inout Effects<Host>) {
     guard !unsent.isEmpty else { return }
     let peer = unsent.removeFirst()
@@ -230,7 +278,8 @@ struct RaftServer<Host: RaftHost>: Sendable {
     if nextIndex[peer, default: 1] <= disk.log.count { unsent.append(peer) }
     if !unsent.isEmpty { io.setTimer(Host.timer(.send), after: rules.sending) }
   }
-  /// Sends at most `batch` entries. Without entries it is a heartbeat.
+
+  /// Sends `peer` up to `config.maxBatchSize` entries, or a heartbeat if there are none left to send.
   private mutating func sendEntries(to peer: NodeID, _ io: inout Effects<Host>) {
     let next = nextIndex[peer, default: 1]
     let last = min(next + rules.batch - 1, disk.log.count)
@@ -240,7 +289,8 @@ struct RaftServer<Host: RaftHost>: Sendable {
     send(.appendEntries(batch), to: peer, &io)
     nextIndex[peer] = last + 1  // if this message is lost, the next one fails the consistency check
   }
-  /// Hears which entry is the last that this peer has, or can have if its log does not match.
+
+  /// Updates `nextIndex` and `matchIndex` from a follower's reply, and sends it any entries it still needs.
   private mutating func learn(
     _ peer: NodeID, has index: Int, _ isMatch: Bool, _ io: inout Effects<Host>
   ) {
@@ -255,11 +305,13 @@ struct RaftServer<Host: RaftHost>: Sendable {
       replicate(to: peer, &io)
     }
   }
-  /// Commits what a majority holds, if its last entry is of the leader's own term (§5.3, §5.4.2).
+
+  /// Commits up to the last entry that a majority has, provided that it's from the current term (§5.3,
+  /// §5.4.2).
   private mutating func advanceCommitIndex() {
     let index = reached(matchIndex, own: disk.log.count)
-    let isOwn = disk.log.position(at: index).term == disk.currentTerm
-    if index > commitIndex, isOwn || rules.commit == .anyTerm { commitIndex = index }
+    let isFromCurrentTerm = disk.log.position(at: index).term == disk.currentTerm
+    if index > commitIndex, isFromCurrentTerm || rules.commit == .anyTerm { commitIndex = index }
   }
 
   // MARK: Log replication (§5.3), on a follower
@@ -267,82 +319,62 @@ struct RaftServer<Host: RaftHost>: Sendable {
   private mutating func append(
     _ batch: AppendEntries<Host.Command>, from sender: NodeID, _ io: inout Effects<Host>
   ) {
-    func answer(_ isMatch: Bool, _ index: Int, round: Int = batch.round, _ io: inout Effects<Host>) {
+    func reply(ok isMatch: Bool, index: Int, round: Int = batch.round, _ io: inout Effects<Host>) {
       send(.appendReply(term: disk.currentTerm, ok: isMatch, index: index, round: round), to: sender, &io)
     }
     if batch.term < disk.currentTerm {  // §5.1
-      // The sender may lead again by now. An old round confirms none of its new reads.
-      return answer(false, disk.log.count, round: 0, &io)
+      // The sender may have been reelected since. Reply with round 0, so that this can't confirm new reads.
+      reply(ok: false, index: disk.log.count, round: 0, &io)
+      return
     }
-    // Two leaders of one term need a vote that was given twice. Then each ignores the other.
+    // A term can have two leaders only if some server voted twice. They ignore each other.
     if role == .leader { return }
-    (role, leader, votes) = (.follower, sender, [])
+    role = .follower
+    leader = sender
+    votes = []
     lastHeartbeat = io.monotonic
     waitForLeader(&io)
-    let previous = batch.prevLog
+    let prevLog = batch.prevLog
     let count = disk.log.count
-    guard previous.index <= count, !rules.check || disk.log.position(at: previous.index) == previous else {
-      return answer(false, min(previous.index - 1, count), &io)  // consistency check
+    guard prevLog.index <= count, !rules.check || disk.log.position(at: prevLog.index) == prevLog else {
+      // The consistency check failed.
+      reply(ok: false, index: min(prevLog.index - 1, count), &io)
+      return
     }
-    for (index, entry) in zip((previous.index + 1)..., batch.entries) {
+    for (index, entry) in zip((prevLog.index + 1)..., batch.entries) {
       if index <= disk.log.count {
         if disk.log.position(at: index).term == entry.term { continue }
-        let dropped = disk.log.entries[(index - 1)...].map(\.description).joined(separator: " ")
-        io.note("discards \(dropped): the leader of term \(batch.term) has conflicting entries")
+        let discardedEntries = disk.log.entries[(index - 1)...].map(\.description).joined(separator: " ")
+        io.note("discards \(discardedEntries): the leader of term \(batch.term) has conflicting entries")
         disk.log.remove(from: index)
       }
       disk.log.append(entry)
     }
-    let last = previous.index + batch.entries.count
-    commitIndex = max(commitIndex, min(batch.committed, last))
-    answer(true, last, &io)
+    let lastNewIndex = prevLog.index + batch.entries.count
+    commitIndex = max(commitIndex, min(batch.committed, lastNewIndex))
+    reply(ok: true, index: lastNewIndex, &io)
   }
 
-  /// The next entry for the state machine; nil when everything that is committed has been applied.
+  /// Returns the next entry to apply to the state machine, or nil if every committed entry has been applied.
   mutating func nextCommitted() -> (index: Int, entry: RaftEntry<Host.Command>)? {
     guard lastApplied < commitIndex else { return nil }
     lastApplied += 1
     if lastApplied > measures.applied.index {
-      (measures.applied, measures.appliedIn) = (disk.log.mark(at: lastApplied), disk.currentTerm)
+      measures.applied = disk.log.mark(at: lastApplied)
+      measures.appliedIn = disk.currentTerm
     }
     return (lastApplied, disk.log.entries[lastApplied - 1])
   }
-  mutating func keepMeasures(of last: Self) { measures = last.measures }
+
+  /// Carries the observations over from the process that ran here before a crash.
+  mutating func keepMeasures(of previous: Self) { measures = previous.measures }
 
   private func send(_ message: Message, to peer: NodeID, _ io: inout Effects<Host>) {
     io.send(Host.message(message), to: peer)
   }
 }
 
-/// A node with a Raft server in it. It wraps the server's messages and timers in its own.
-protocol RaftHost: Node {
-  associatedtype Command: CustomStringConvertible & Sendable
-  var raft: RaftServer<Self> { get }
-  static func message(_ message: RaftMessage<Command>) -> Message
-  static func timer(_ timer: RaftTimer) -> Timer
-}
-
-/// The rules that a lesson can leave out, and the times.
-struct RaftRules: Sendable {
-  enum Commit: String, CaseIterable, Sendable {
-    case currentTerm = "current_term"
-    case anyTerm = "any_term"
-  }
-  var timeout = Duration.milliseconds(150)
-  var spread = Duration.milliseconds(150)
-  var heartbeat = Duration.milliseconds(50)
-  /// How long a leader takes to send one message.
-  var sending = Duration.zero
-  var restriction = true
-  var check = true
-  var commit = Commit.currentTerm
-  var noop = true
-  var persistVotes = true
-  var batch = 1
-  var preVote = false
-  var checkQuorum = false
-}
-
+/// The timers of a Raft server. `send` paces the leader's messages when sending takes time.
 enum RaftTimer: String, CaseIterable, NamedKinds { case election, heartbeat, send }
 
 /// The persistent state of Figure 2.
@@ -350,111 +382,12 @@ struct RaftDisk<Command: CustomStringConvertible & Sendable>: Readable, Sendable
   var currentTerm = 0
   var votedFor: NodeID?
   var log = RaftLog<Command>()
+
   var fields: [Field] {
     [
       Field(name: "term", value: .int(currentTerm)),
       Field(name: "voted for", value: votedFor.map(Value.node) ?? .none),
       Field(name: "log", value: log.value),
-    ]
-  }
-}
-
-/// A client's command, with the term of the leader that took it.
-struct RaftEntry<Command: CustomStringConvertible & Sendable>: CustomStringConvertible, Sendable {
-  let term: Int
-  /// nil in the empty entry with which a leader begins its term.
-  let command: Command?
-  /// The number of the client's operation. It stays the same when the client asks again.
-  let serial: Int?
-  var description: String { "\(term):\(command?.description ?? "-")" }
-}
-
-/// A place in a log. Of two logs, that with the later end is more up-to-date (§5.4.1).
-struct LogPosition: Comparable, CustomStringConvertible, Sendable {
-  let term: Int
-  let index: Int
-  static func < (one: Self, other: Self) -> Bool { (one.term, one.index) < (other.term, other.index) }
-  var description: String { "\(index) (term \(term))" }
-}
-
-/// Entries with indexes from 1 on.
-struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
-  private(set) var entries: [RaftEntry<Command>] = []
-  /// For each entry a digest of the log up to it, so that the invariants need not compare whole logs.
-  private var digests: [UInt64] = []
-
-  var count: Int { entries.count }
-  var end: LogPosition { position(at: count) }
-  var value: Value { .list(entries.map { .text("\($0)") }) }
-  func position(at index: Int) -> LogPosition {
-    LogPosition(term: index == 0 ? 0 : entries[index - 1].term, index: index)
-  }
-  mutating func append(_ entry: RaftEntry<Command>) {
-    var digest = Random(seed: digests.last ?? 0, stream: "\(entry)")
-    digests.append(digest.next())
-    entries.append(entry)
-  }
-  mutating func remove(from index: Int) {
-    entries.removeSubrange((index - 1)...)
-    digests.removeSubrange((index - 1)...)
-  }
-  func mark(at index: Int) -> LogMark { LogMark(index: index, digest: index == 0 ? 0 : digests[index - 1]) }
-  /// Whether this log is the same as the marked one, up to the mark.
-  func has(_ mark: LogMark) -> Bool { mark.index <= count && self.mark(at: mark.index) == mark }
-  /// Whether two logs are the same up to the last index at which both have an entry of the same term.
-  func matches(_ other: Self) -> Bool {
-    var index = min(count, other.count)
-    while index > 0, entries[index - 1].term != other.entries[index - 1].term { index -= 1 }
-    return other.has(mark(at: index))
-  }
-}
-
-/// A log up to an index, as an onlooker remembers it.
-struct LogMark: Equatable, Sendable { var index = 0, digest: UInt64 = 0 }
-
-/// What an onlooker notes of a server, for the invariants and charts. The server does not act on it.
-struct RaftMeasures: Sendable {
-  /// The terms in which it was elected.
-  var won: Set<Int> = []
-  var lastWon: Int?
-  /// The log of a leader after its last append; all that was ever applied here, with the term of that time.
-  var written = LogMark()
-  var applied = LogMark()
-  var appliedIn = 0
-  var elections = EachSecond()
-}
-
-extension RaftHost {
-  /// The five properties of Figure 3, in its order.
-  static var safety: [Invariant<Self>] {
-    [
-      Invariant("at most one leader is elected in each term") { nodes in
-        nodes.allSatisfy { one in
-          guard let term = one.raft.measures.lastWon else { return true }
-          return nodes.allSatisfy { $0.raft.id == one.raft.id || !$0.raft.measures.won.contains(term) }
-        }
-      },
-      Invariant("a leader only appends to its log") { nodes in
-        nodes.allSatisfy { $0.raft.role != .leader || $0.raft.disk.log.has($0.raft.measures.written) }
-      },
-      Invariant("logs that share an entry's index and term are identical up to that entry") { nodes in
-        nodes.allSatisfy { one in nodes.allSatisfy { $0.raft.disk.log.matches(one.raft.disk.log) } }
-      },
-      Invariant("every leader has all entries that were committed before its term") { nodes in
-        nodes.allSatisfy { leader in
-          leader.raft.role != .leader
-            || nodes.allSatisfy {
-              $0.raft.measures.appliedIn > leader.raft.disk.currentTerm
-                || leader.raft.disk.log.has($0.raft.measures.applied)
-            }
-        }
-      },
-      Invariant("no two servers apply different entries at the same index") { nodes in
-        nodes.allSatisfy { one in
-          let applied = one.raft.measures.applied
-          return nodes.allSatisfy { $0.raft.lastApplied < applied.index || $0.raft.disk.log.has(applied) }
-        }
-      },
     ]
   }
 }

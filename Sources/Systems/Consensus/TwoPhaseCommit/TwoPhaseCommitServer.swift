@@ -1,44 +1,52 @@
 import Engine
 
 extension TwoPhaseCommit {
-  /// The coordinator or a branch. What both do for the group stands in `DecisionGroup.swift`.
+  /// The coordinator or a branch. The Paxos logic for `mode replicated` is in `DecisionGroup.swift`.
   struct Server: Node {
     typealias Request = TwoPhaseCommit.Request
+
     enum Message: NamedKinds {
       case prepare(Transfer), yes(Transfer), no(Transfer), commit(Transfer), abort(Transfer)
-      /// A branch that has voted yes asks for the decision.
+      /// A prepared branch asks the coordinator for the decision.
       case getDecision(Transfer)
-      /// Without a vote: carry this out at once.
+      /// Saga and naive modes: apply the transfer immediately, without a vote.
       case apply(Transfer)
-      /// Saga: undo this, or never do it.
+      /// Saga mode: `undo` compensates for the transfer or prevents it, and `undone` confirms that.
       case undo(Transfer), undone(Transfer)
-      /// Group: a member wants to decide in this ballot.
+      /// Replicated mode: starts Paxos phase 1 for this ballot.
       case nextBallot(Transfer, ballot: Int)
-      /// Group: the highest ballot that the member has heard of, and what it has accepted last.
+      /// Replicated mode: the highest ballot that the member has seen, and the last proposal it accepted.
       case promise(Transfer, ballot: Int, accepted: Proposal?)
+      /// Replicated mode: Paxos phase 2.
       case accept(Proposal), accepted(Proposal)
     }
+
     enum Timer: Hashable, NamedKinds {
       case timeout(Transfer)
     }
+
+    /// A log record: the latest state of one transfer on this node.
     struct Entry: Equatable, Sendable, CustomStringConvertible {
       let transfer: Transfer
       var state: State
       var isOpen: Bool { state != .committed && state != .aborted }
       var description: String { "\(transfer) \(state.rawValue)" }
     }
+
+    /// The state that survives a crash.
     struct Disk: Sendable {
-      /// Nil at the coordinator.
+      /// Nil on the coordinator.
       var balance: Int?
       var log: [Entry] = []
-      /// What this node has promised and accepted as a member of the group, for each transfer.
+      /// This node's Paxos acceptor state for each transfer, in replicated mode.
       var promises: [Promise] = []
     }
-    /// A transfer that the coordinator has begun and not ended. It is in memory, so a crash loses it.
+
+    /// A transfer that the coordinator is working on. It's kept only in memory, so a crash loses it.
     private struct Open: Sendable {
       let call: CallID
       let transfer: Transfer
-      /// The branches that have said yes.
+      /// The branches that have voted yes.
       var agreed: [NodeID] = []
     }
 
@@ -47,11 +55,11 @@ extension TwoPhaseCommit {
     var settings: TwoPhaseCommit
     var disk: Disk
     private var open: [Open] = []
-    /// The branches that have said that their part of a saga is undone.
+    /// For each saga that's being rolled back, the branches that have confirmed their compensation.
     private var undone: [Transfer: [NodeID]] = [:]
-    /// The ballots that this node has begun as a member of the group.
+    /// The Paxos ballots that this node is leading, in replicated mode.
     var ballots: [Ballot] = []
-    /// The requests that wait for the locked account.
+    /// The balance requests that are blocked until the account is unlocked.
     private(set) var waiting: [CallID] = []
 
     init(id: NodeID, nodes: [NodeID], settings: TwoPhaseCommit, disk: Disk) {
@@ -60,8 +68,11 @@ extension TwoPhaseCommit {
       self.settings = settings
       self.disk = disk
     }
+
     private var coordinator: NodeID { nodes[0] }
     private var branches: [NodeID] { Array(nodes.dropFirst().prefix(2)) }
+
+    /// The prepared transfer that holds the lock on this branch's account, if any.
     var lock: Transfer? { disk.log.last { $0.state == .prepared }?.transfer }
 
     static let fields: [NodeField<Server>] = [
@@ -76,10 +87,12 @@ extension TwoPhaseCommit {
       },
       NodeField("waiting", .int, "customers waiting for the lock") { .int($0.waiting.count) },
     ]
+
     var badge: Badge {
       let isUndecided = disk.log.contains(where: \.isOpen)
       return Badge(lock.map { String("\($0)".prefix(5)) } ?? "", tone: isUndecided ? .waiting : .plain)
     }
+
     mutating func start(_ io: inout Effects<Self>) {
       for entry in disk.log {
         switch entry.state {
@@ -90,6 +103,7 @@ extension TwoPhaseCommit {
         }
       }
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .transfer(let amount) where id == coordinator && branches.count == 2:
@@ -97,10 +111,12 @@ extension TwoPhaseCommit {
       case .balance where disk.balance != nil:
         waiting.append(call)
         answerWaiting(&io)
-      // An earlier attempt may have reached the right node, and may still succeed there.
-      default: if call.attempt == 1 { io.reply(.none, to: call, .refused) }
+      default:
+        // Don't refuse a retry: an earlier attempt may have reached the right node and could still succeed.
+        if call.attempt == 1 { io.reply(.none, to: call, .refused) }
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .prepare(let transfer): vote(on: transfer, &io)
@@ -122,6 +138,7 @@ extension TwoPhaseCommit {
       case .nextBallot, .promise, .accept, .accepted: receiveInGroup(message, from: sender, &io)
       }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       guard case .timeout(let transfer) = timer else { return }
       switch state(of: transfer) {
@@ -141,17 +158,20 @@ extension TwoPhaseCommit {
       }
     }
 
+    /// Returns the transfer's state in this node's log, or nil if it isn't in the log.
     func state(of transfer: Transfer) -> State? {
       disk.log.last { $0.transfer == transfer }?.state
     }
+
     private mutating func write(_ state: State, _ transfer: Transfer) {
-      if let place = disk.log.lastIndex(where: { $0.transfer == transfer }) {
-        disk.log[place].state = state
+      if let index = disk.log.lastIndex(where: { $0.transfer == transfer }) {
+        disk.log[index].state = state
       } else {
         disk.log.append(Entry(transfer: transfer, state: state))
       }
     }
-    /// Does what follows for this node from a decision that another one has told it.
+
+    /// Acts on a commit or abort decision, as the coordinator or as a branch.
     mutating func learn(_ decision: State, _ transfer: Transfer, _ io: inout Effects<Self>) {
       if id == coordinator { decide(decision, transfer, &io) } else { settle(decision, transfer, &io) }
     }
@@ -159,20 +179,25 @@ extension TwoPhaseCommit {
     // MARK: The coordinator
 
     private mutating func begin(_ transfer: Transfer, _ call: CallID, _ io: inout Effects<Self>) {
-      let isKnown = disk.log.contains { $0.transfer.number == transfer.number }
-      if isKnown || open.contains(where: { $0.transfer.number == transfer.number }) { return }
+      let isLogged = disk.log.contains { $0.transfer.number == transfer.number }
+      let isInProgress = open.contains { $0.transfer.number == transfer.number }
+      if isLogged || isInProgress { return }
       open.append(Open(call: call, transfer: transfer))
-      if transfer.mode == .naive { return applyNext(transfer, &io) }
+      if transfer.mode == .naive {
+        applyNext(transfer, &io)
+        return
+      }
       write(.voting, transfer)
       io.broadcast(transfer.mode == .saga ? .apply(transfer) : .prepare(transfer), to: branches)
       io.setTimer(.timeout(transfer), after: settings.timeout)
     }
+
     private mutating func count(_ branch: NodeID, for transfer: Transfer, _ io: inout Effects<Self>) {
-      guard let place = open.firstIndex(where: { $0.transfer == transfer }),
-        !open[place].agreed.contains(branch)
+      guard let index = open.firstIndex(where: { $0.transfer == transfer }),
+        !open[index].agreed.contains(branch)
       else { return }
-      open[place].agreed.append(branch)
-      if open[place].agreed.count < branches.count {
+      open[index].agreed.append(branch)
+      if open[index].agreed.count < branches.count {
         if state(of: transfer) == nil { applyNext(transfer, &io) }
       } else if transfer.mode == .replicated {
         proposeCommit(transfer, &io)
@@ -180,19 +205,26 @@ extension TwoPhaseCommit {
         decide(.committed, transfer, &io)
       }
     }
-    /// Without a vote: tells the next branch to do its part, first the one that pays.
+
+    /// Naive mode: asks the next branch to apply its part, starting with the one that pays.
     private mutating func applyNext(_ transfer: Transfer, _ io: inout Effects<Self>) {
-      guard let done = open.first(where: { $0.transfer == transfer })?.agreed else { return }
+      guard let finishedBranches = open.first(where: { $0.transfer == transfer })?.agreed else { return }
       let order = transfer.amount > 0 ? branches : branches.reversed()
-      if let next = order.first(where: { !done.contains($0) }) { io.send(.apply(transfer), to: next) }
+      if let next = order.first(where: { !finishedBranches.contains($0) }) {
+        io.send(.apply(transfer), to: next)
+      }
       io.setTimer(.timeout(transfer), after: settings.timeout)
     }
-    /// A missing vote counts as no. Nobody was told to commit, because that would be in the log.
+
+    /// Stops waiting for votes and treats the missing ones as no. That's safe because a commit would have
+    /// been logged before anyone was told about it.
     private mutating func giveUpVote(on transfer: Transfer, _ io: inout Effects<Self>) {
-      // The group may have accepted a commit that this node has proposed, or be about to.
+      // If this node has proposed a commit, a majority may yet accept it, so only a new ballot can decide.
       if hasAccepted(transfer) { claim(transfer, &io) } else { decide(.aborted, transfer, &io) }
     }
-    /// Ends a transfer. What has ended before stays as it is.
+
+    /// Logs and announces the coordinator's decision, and responds to the client. A decision that's already
+    /// in the log is never changed.
     private mutating func decide(_ decision: State, _ transfer: Transfer, _ io: inout Effects<Self>) {
       if state(of: transfer) == .undoing { return }
       io.cancel(.timeout(transfer))
@@ -206,17 +238,19 @@ extension TwoPhaseCommit {
           undoParts(of: transfer, &io)
         }
       }
-      for ended in open where ended.transfer == transfer {
-        io.reply(.none, to: ended.call, decision == .committed ? .ok : .refused)
+      for finishedTransfer in open where finishedTransfer.transfer == transfer {
+        io.reply(.none, to: finishedTransfer.call, decision == .committed ? .ok : .refused)
       }
       open.removeAll { $0.transfer == transfer }
     }
-    /// Saga: has the branches undo their parts, also one that may not have done its part yet.
+
+    /// Saga mode: asks the branches to compensate, including any that may not have applied their part yet.
     private mutating func undoParts(of transfer: Transfer, _ io: inout Effects<Self>) {
-      let done = undone[transfer, default: []]
-      io.broadcast(.undo(transfer), to: branches.filter { !done.contains($0) })
+      let finishedBranches = undone[transfer, default: []]
+      io.broadcast(.undo(transfer), to: branches.filter { !finishedBranches.contains($0) })
       io.setTimer(.timeout(transfer), after: settings.timeout)
     }
+
     private mutating func count(
       undoneBy branch: NodeID, _ transfer: Transfer, _ io: inout Effects<Self>
     ) {
@@ -228,9 +262,10 @@ extension TwoPhaseCommit {
       io.cancel(.timeout(transfer))
     }
 
-    // MARK: A branch
+    // MARK: Branches
 
-    /// Votes once. Whoever votes yes must be able to do its part later, whatever happens.
+    /// Votes on a transfer, or repeats the earlier vote. A yes vote binds the branch to commit if asked, even
+    /// after a crash.
     private mutating func vote(on transfer: Transfer, _ io: inout Effects<Self>) {
       if state(of: transfer) == nil {
         if let lock {
@@ -246,6 +281,8 @@ extension TwoPhaseCommit {
       }
       io.send(state(of: transfer) == .aborted ? .no(transfer) : .yes(transfer), to: coordinator)
     }
+
+    /// Commits or aborts a prepared transfer, which unlocks the account.
     private mutating func settle(_ decision: State, _ transfer: Transfer, _ io: inout Effects<Self>) {
       guard state(of: transfer) == .prepared else { return }
       write(decision, transfer)
@@ -253,21 +290,25 @@ extension TwoPhaseCommit {
       io.cancel(.timeout(transfer))
       answerWaiting(&io)
     }
-    /// Saga: compensates for what this branch has done. This must not fail, so the account may fall below 0.
+
+    /// Saga mode: reverses this branch's part. Compensation must not fail, so it may overdraw the account.
     private mutating func undo(_ transfer: Transfer, _ io: inout Effects<Self>) {
       if state(of: transfer) == .committed { book(-change(by: transfer), "compensates for \(transfer)", &io) }
-      write(.aborted, transfer)  // an order to carry it out that comes late is refused
+      write(.aborted, transfer)  // so that a late `apply` is refused
       io.send(.undone(transfer), to: coordinator)
     }
-    /// What the transfer changes in the account of this branch.
+
+    /// Returns the amount by which the transfer changes this branch's balance.
     private func change(by transfer: Transfer) -> Int {
       id == branches.first ? -transfer.amount : transfer.amount
     }
+
     private mutating func book(_ amount: Int, _ reason: String, _ io: inout Effects<Self>) {
       guard let balance = disk.balance else { return }
       disk.balance = balance + amount
       io.note("\(reason): the balance goes from \(balance) to \(balance + amount)")
     }
+
     private mutating func answerWaiting(_ io: inout Effects<Self>) {
       guard lock == nil, let balance = disk.balance else { return }
       for call in waiting { io.reply(.int(balance), to: call) }

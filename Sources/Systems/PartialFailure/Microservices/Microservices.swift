@@ -1,28 +1,33 @@
 import Engine
 
-/// A visitor gets a page as long as its web server runs and reaches one copy of the database.
+/// A website split into services, which keeps serving pages as long as a web server can reach one database.
 ///
-/// Four visitors a second come to each web server. For each page, the server asks the first `db` for what is
-/// on the page, and the first `recs` for what this visitor may like. If a copy has not answered within
-/// `timeout`, the server asks the next one. With `retry off` it does not, so that the second copy is of no
-/// use. If no `recs` has answered, the page has a list that is popular with all: it is degraded. With
-/// `fallback off`, the visitor gets nothing instead: the classic mistake, because then each part that is
-/// added makes the whole fail more often.
-/// With `design monolith`, each web server has all parts in one program, and asks nobody.
+/// Each web server gets four visitors per second. For each page, it requests the content from the first `db`
+/// instance and recommendations from the first `recs` instance. If an instance doesn't respond within
+/// `timeout`, the server tries the next one. With `retry off` it doesn't, which makes the second instance
+/// useless.
+///
+/// If no `recs` instance responds, the page degrades to a list of popular items. With `fallback off` the page
+/// fails instead. That's the classic mistake, because every added dependency then lowers the site's
+/// availability. With `design monolith`, each web server does everything itself and makes no calls.
 struct Microservices: System {
   enum Design: String, CaseIterable, Sendable { case monolith, services }
-  /// The services, in the order of the nodes: first all copies of the first one.
+
+  /// The services in node order: all the `db` instances come first, then `web`, then `recs`.
   enum Service: Int, CaseIterable, Sendable { case db, web, recs }
-  /// What a visitor got.
+
+  /// The kind of page that a visitor received.
   enum Outcome: String, CaseIterable, Sendable { case full, degraded, failed }
+
   var design = Design.services
   var retry = true
   var fallback = true
   var timeout = Duration.milliseconds(100)
-  /// The time between two visitors of one web server.
+  /// The time between visitors at each web server.
   static let interval = Duration.milliseconds(250)
 
   init() {}
+
   static let description = SystemDescription(
     name: "microservices", version: 3, title: "Microservices",
     summary: "Web servers call a database and a recommender for each page. Each service has two instances.",
@@ -32,6 +37,7 @@ struct Microservices: System {
     ],
     leftOut: "how visitors fail over to another web server, and the extra load from retries",
     shape: .tiers, nodes: ["db1", "db2", "web1", "web2", "recs1", "recs2"], strip: "pages")
+
   static let parameters: [Parameter<Microservices>] = [
     .flag("retry", \.retry, "whether a web server retries on another instance after a timeout"),
     .flag(
@@ -42,22 +48,22 @@ struct Microservices: System {
       "how long a web server waits for each response"),
     .choice("design", \.design, "whether the site is a monolith or services on separate machines"),
   ]
+
   private static let outcomes = Outcome.allCases.map(\.rawValue)
+
   static let metrics: [Metric<Microservices>] = [
     Metric("served", .percent, "the share of visitors who got a page, full or degraded") {
       $0.share(of: [.full, .degraded])
     },
     Metric("complete", .percent, "the share of visitors who got a full page") { $0.share(of: [.full]) },
   ]
+
   static let tables: [Table<Microservices>] = [
     Table(
       "requests", "every completed visit",
       [
-        FieldSchema(
-          "node", .node, "the web server"),
-        FieldSchema(
-          "index", .int,
-          "its number on that server, starting at 1"),
+        FieldSchema("node", .node, "the web server"),
+        FieldSchema("index", .int, "its number on that server, starting at 1"),
         FieldSchema("at", .time, "when the visitor arrived"),
         FieldSchema("got", .symbol(outcomes), "what the visitor got"),
       ]
@@ -72,6 +78,7 @@ struct Microservices: System {
       }
     }
   ]
+
   static let series: [Series<Microservices>] = [
     Series("full", "visitors who got a full page", unit: .perSecond, chart: "Pages") {
       $0.eachSecond(.full)
@@ -83,6 +90,7 @@ struct Microservices: System {
       $0.eachSecond(.failed)
     },
   ]
+
   static let invariants = [
     Invariant(
       "a page fails only if no database responds",
@@ -95,50 +103,58 @@ struct Microservices: System {
         visit.triedEverything(server.dbs) && visit.triedEverything(server.recs)
       }),
   ]
+
   static let eventualInvariants = [
     Invariant<Instance>("visitors get full pages") { instances in
       instances.allSatisfy { $0.service != .web || $0.visits.last == .full }
     }
   ]
+
   static let progressProperties = [
     ProgressProperty<Instance>("a visitor gets a page", atLeastEvery: .seconds(1)) { instances in
       instances.reduce(0) { $0 + $1.visits.count(of: .full) + $1.visits.count(of: .degraded) }
     }
   ]
+
   static let survives = FaultKind.allCases.filter { ![.torn, .corrupt].contains($0) }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Instance {
-    let each = max(1, nodes.count / Service.allCases.count)
-    func copies(_ service: Service) -> [NodeID] {
-      Array(nodes.dropFirst(service.rawValue * each).prefix(each))
+    let instancesPerService = max(1, nodes.count / Service.allCases.count)
+    func instances(_ service: Service) -> [NodeID] {
+      Array(nodes.dropFirst(service.rawValue * instancesPerService).prefix(instancesPerService))
     }
-    // Nodes that are left over do nothing.
-    let service = Service.allCases.first { copies($0).contains(id) }
-    return Instance(service: service, dbs: copies(.db), recs: copies(.recs), settings: self)
+    // Any leftover nodes stay idle.
+    let service = Service.allCases.first { instances($0).contains(id) }
+    return Instance(service: service, dbs: instances(.db), recs: instances(.recs), settings: self)
   }
+
   func adjust(_ node: inout Instance) { node.settings = self }
 
-  /// What became of the visitors of one web server.
+  /// The outcomes of the visits to one web server.
   struct Visits: Sendable {
-    /// By the number of the visit, from 1; nil while the page is not finished.
+    /// Visit `n` is at index `n - 1`. Its outcome is nil while the page is still being built.
     private(set) var outcomes: [Outcome?] = []
     private var counts: [Outcome: Int] = [:]
     private(set) var last: Outcome?
 
     func count(of outcome: Outcome) -> Int { counts[outcome, default: 0] }
-    /// Begins a visit. Returns false if it has begun already.
+
+    /// Starts a visit, and records any skipped visits as failed. Returns false if it has already started.
     mutating func begin(_ number: Int) -> Bool {
       guard number > outcomes.count else { return false }
       miss(until: number - 1)
       outcomes.append(nil)
       return true
     }
+
     mutating func end(_ number: Int, _ outcome: Outcome) {
       outcomes[number - 1] = outcome
       counts[outcome, default: 0] += 1
       last = outcome
     }
-    /// Whoever came to a server that was down or frozen got nothing.
+
+    /// Records the visits through `number` that never started as failed, because the server was down or
+    /// frozen.
     mutating func miss(until number: Int) {
       while outcomes.count < number {
         outcomes.append(nil)
@@ -147,37 +163,44 @@ struct Microservices: System {
     }
   }
 
-  /// One process: a copy of a service.
+  /// One instance of a service.
   struct Instance: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
-      /// The number of the visit for whose page this is.
+      /// Both carry the number of the visit that they belong to.
       case request(Int), response(Int)
     }
+
     enum Timer: Hashable, NamedKinds {
       case visit
-      /// Nobody has answered yet for this part of the page.
+      /// A service hasn't responded in time for the visit with this number.
       case timeout(Service, Int)
     }
-    /// What is known of a part of a page.
+
+    /// The state of one part of a page.
     fileprivate enum Part: Sendable {
-      /// The copy with this index was asked last.
+      /// Waiting for a response from the instance with this index.
       case asked(Int)
       case here, missing
+
       var isOpen: Bool { if case .asked = self { true } else { false } }
       var isHere: Bool { if case .here = self { true } else { false } }
     }
+
+    /// A page that a web server is still building.
     fileprivate struct Page: Sendable {
       let number: Int
       var content = Part.asked(0)
       var recommendations = Part.asked(0)
+
       subscript(service: Service) -> Part {
         get { service == .db ? content : recommendations }
         set { if service == .db { content = newValue } else { recommendations = newValue } }
       }
     }
 
-    /// Nil if there is nothing to do.
+    /// Nil if the node is idle.
     let service: Service?
     let dbs: [NodeID]
     let recs: [NodeID]
@@ -204,34 +227,41 @@ struct Microservices: System {
         $0.service == .web || $0.service == nil ? .none : .int($0.answers)
       },
     ]
+
     var badge: Badge { Badge(tone: service == .web && visits.last == .failed ? .bad : .plain) }
+
     private var lastPages: Value {
+      // Look back a little further than the 24 pages shown, because the newest visits may be unfinished.
       let pages = visits.outcomes.suffix(30).compactMap(\.self).suffix(24)
       return pages.isEmpty ? .none : .list(pages.map { .percent(ppm: $0.completeness) })
     }
-    /// The visits as a crash ends them: whoever waits for a page gets nothing.
+
+    /// The outcomes as they would be after a crash, which fails every page in progress.
     fileprivate var visitsAfterCrash: Visits {
       var visits = visits
       for page in open { visits.end(page.number, .failed) }
       return visits
     }
-    mutating func keepMeasures(of last: Instance) {
-      visits = last.visitsAfterCrash
+
+    mutating func keepMeasures(of previous: Instance) {
+      visits = previous.visitsAfterCrash
     }
 
     mutating func start(_ io: inout Effects<Self>) {
       if service == .web { expectVisitor(&io) }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .visit:
         let interval = Microservices.interval.inMicroseconds
-        // With a clock that drifts, a timer can go off some microseconds early.
+        // A drifting clock can fire the timer a few microseconds early, so allow 1 ms of slack.
         welcome(Int((io.monotonic.microseconds + 1_000) / interval), &io)
         expectVisitor(&io)
       case .timeout(let service, let number): askNext(service, for: number, &io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .request(let number):
@@ -239,51 +269,65 @@ struct Microservices: System {
         io.send(.response(number), to: sender)
       case .response(let number):
         let service = dbs.contains(sender) ? Service.db : .recs
-        // A late answer is still useful as long as the page hasn't been sent.
-        guard let place = open.firstIndex(where: { $0.number == number }) else { return }
+        // A late response is still useful as long as the page hasn't been sent.
+        guard let index = open.firstIndex(where: { $0.number == number }) else { return }
         io.cancel(.timeout(service, number))
-        open[place][service] = .here
-        finish(place, &io)
+        open[index][service] = .here
+        finish(index, &io)
       }
     }
 
     // MARK: The web server
 
-    /// Visitors come at fixed times, whether the server runs or not.
+    /// Schedules the next visit. Visitors arrive at fixed times, whether or not the server is up.
     private func expectVisitor(_ io: inout Effects<Self>) {
       let interval = Microservices.interval.inMicroseconds
       io.setTimer(.visit, after: .microseconds(interval - io.monotonic.microseconds % interval))
     }
+
     private mutating func welcome(_ number: Int, _ io: inout Effects<Self>) {
       guard visits.begin(number) else { return }
-      if settings.design == .monolith { return end(number, .full, &io) }
+      if settings.design == .monolith {
+        end(number, .full, &io)
+        return
+      }
       open.append(Page(number: number))
       for service in [Service.db, .recs] { ask(service, 0, for: number, &io) }
     }
-    private mutating func ask(_ service: Service, _ copy: Int, for number: Int, _ io: inout Effects<Self>) {
-      guard let place = open.firstIndex(where: { $0.number == number }) else { return }
-      let copies = service == .db ? dbs : recs
-      guard copies.indices.contains(copy) else {
-        open[place][service] = .missing
-        return finish(place, &io)
+
+    /// Requests part of a page from one instance, or gives up on that part if there are no more instances.
+    private mutating func ask(
+      _ service: Service, _ instanceIndex: Int, for number: Int, _ io: inout Effects<Self>
+    ) {
+      guard let index = open.firstIndex(where: { $0.number == number }) else { return }
+      let instances = service == .db ? dbs : recs
+      guard instances.indices.contains(instanceIndex) else {
+        open[index][service] = .missing
+        finish(index, &io)
+        return
       }
-      open[place][service] = .asked(copy)
-      io.send(.request(number), to: copies[copy])
+      open[index][service] = .asked(instanceIndex)
+      io.send(.request(number), to: instances[instanceIndex])
       io.setTimer(.timeout(service, number), after: settings.timeout)
     }
+
     private mutating func askNext(_ service: Service, for number: Int, _ io: inout Effects<Self>) {
-      guard let place = open.firstIndex(where: { $0.number == number }),
-        case .asked(let copy) = open[place][service]
+      guard let index = open.firstIndex(where: { $0.number == number }),
+        case .asked(let instanceIndex) = open[index][service]
       else { return }
-      if settings.retry { return ask(service, copy + 1, for: number, &io) }
-      open[place][service] = .missing
-      finish(place, &io)
+      if settings.retry {
+        ask(service, instanceIndex + 1, for: number, &io)
+        return
+      }
+      open[index][service] = .missing
+      finish(index, &io)
     }
-    /// Ends a visit when it is known what there is for its page.
-    private mutating func finish(_ place: Int, _ io: inout Effects<Self>) {
-      let page = open[place]
+
+    /// Completes the visit once each part of its page has either arrived or been given up on.
+    private mutating func finish(_ index: Int, _ io: inout Effects<Self>) {
+      let page = open[index]
       guard !page.content.isOpen, !page.recommendations.isOpen else { return }
-      open.remove(at: place)
+      open.remove(at: index)
       let outcome: Outcome =
         switch (page.content.isHere, page.recommendations.isHere) {
         case (true, true): .full
@@ -292,13 +336,15 @@ struct Microservices: System {
         }
       end(page.number, outcome, without: page.content.isHere ? .recs : .db, &io)
     }
+
+    /// Records a visit's outcome, and adds a note to the trace if it differs from the previous one.
     private mutating func end(
-      _ number: Int, _ outcome: Outcome, without missing: Service = .recs, _ io: inout Effects<Self>
+      _ number: Int, _ outcome: Outcome, without missingService: Service = .recs, _ io: inout Effects<Self>
     ) {
-      let before = visits.last
+      let previousOutcome = visits.last
       visits.end(number, outcome)
-      guard outcome != before, before != nil || outcome != .full else { return }
-      let name = missing == .db ? "db" : "recs"
+      guard outcome != previousOutcome, previousOutcome != nil || outcome != .full else { return }
+      let name = missingService == .db ? "db" : "recs"
       switch outcome {
       case .full: io.note("serves full pages again")
       case .degraded: io.note("falls back to the popular list: no recs instance responded")
@@ -309,7 +355,7 @@ struct Microservices: System {
 }
 
 extension Microservices.Outcome {
-  /// How much of a page this is, in millionths.
+  /// How complete the page is, in parts per million.
   fileprivate var completeness: Int {
     switch self {
     case .full: 1_000_000
@@ -320,7 +366,7 @@ extension Microservices.Outcome {
 }
 
 extension Simulation<Microservices> {
-  /// What became of the visitors of each web server, those of a server that is down included.
+  /// The visit outcomes of every web server, including those that are down.
   fileprivate var visits: [(web: NodeID, visits: Microservices.Visits)] {
     replicas.compactMap { replica in
       guard let instance = process(lastAt: replica.id), instance.service == .web else { return nil }
@@ -330,21 +376,25 @@ extension Simulation<Microservices> {
       return (replica.id, visits)
     }
   }
+
+  /// Returns the percentage of completed visits that had one of these outcomes, or `.none` if there are no
+  /// visits.
   fileprivate func share(of outcomes: [Microservices.Outcome]) -> Value {
-    var part = 0
-    var whole = 0
+    var matchCount = 0
+    var totalCount = 0
     for (_, visits) in visits {
       for outcome in Microservices.Outcome.allCases {
-        whole += visits.count(of: outcome)
-        if outcomes.contains(outcome) { part += visits.count(of: outcome) }
+        totalCount += visits.count(of: outcome)
+        if outcomes.contains(outcome) { matchCount += visits.count(of: outcome) }
       }
     }
-    return whole == 0 ? .none : .percent(ppm: part * 1_000_000 / whole)
+    return totalCount == 0 ? .none : .percent(ppm: matchCount * 1_000_000 / totalCount)
   }
+
   fileprivate func eachSecond(_ outcome: Microservices.Outcome) -> [Int] {
     var counts = Array(repeating: 0, count: Int(now.microseconds / 1_000_000) + 1)
     for (_, visits) in visits {
-      for (index, found) in visits.outcomes.enumerated() where found == outcome {
+      for (index, visitOutcome) in visits.outcomes.enumerated() where visitOutcome == outcome {
         let second = Int(Microservices.interval.inMicroseconds) * (index + 1) / 1_000_000
         if counts.indices.contains(second) { counts[second] += 1 }
       }

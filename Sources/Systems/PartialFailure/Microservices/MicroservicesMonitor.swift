@@ -1,25 +1,28 @@
 import Engine
 
 extension Microservices {
-  /// Compares each page that a visitor got with the messages that the web server exchanged for it.
+  /// Checks each visit's outcome against the messages that the web server exchanged for it.
   struct PageMonitor: Monitor {
-    /// The traffic for one visit.
+    /// The instances that were called for one visit, and those that responded.
     struct Visit: Sendable {
       var asked: [NodeID] = []
       var answered: [NodeID] = []
 
       func hasAnswer(from replicas: [NodeID]) -> Bool { replicas.contains(where: answered.contains) }
+
+      /// Whether the server got a response from one of the replicas, or else tried all of them.
       func triedEverything(_ replicas: [NodeID]) -> Bool {
         hasAnswer(from: replicas) || replicas.allSatisfy(asked.contains)
       }
     }
+
     typealias Rule = @Sendable (Outcome, Visit, _ server: Instance) -> Bool
 
     private let rule: Rule
     /// The visits in progress, by web server and visit number.
     private var open: [NodeID: [Int: Visit]] = [:]
 
-    /// - Parameter rule: whether an outcome is justified by the visit's traffic.
+    /// - Parameter rule: Returns whether the visit's traffic justifies its outcome.
     init(_ rule: @escaping Rule) { self.rule = rule }
 
     mutating func accepts(_ step: Step<Instance>) -> Bool {
@@ -38,6 +41,7 @@ extension Microservices {
       }
     }
 
+    /// Applies the rule if this step completed the visit. Returns true for a visit that's still in progress.
     private mutating func judge(_ number: Int, after step: Step<Instance>) -> Bool {
       guard let visit = open[step.node]?[number], let outcome = step.process.visits.outcomes[number - 1]
       else {

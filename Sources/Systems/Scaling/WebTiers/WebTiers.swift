@@ -1,15 +1,16 @@
 import Engine
 
-/// A shop gives its users as many pages a second as its fullest tier can serve.
+/// A multi-tier web application, whose throughput is limited by its most heavily loaded tier.
 ///
-/// `rate` users come each second, whether earlier ones were served or not. Each gets a page from one of the
-/// web servers, which works on it and then asks a database. Every server has a queue, and works on as many
-/// requests at once as it has workers. Who comes when `queue_cap` requests wait there is turned away.
+/// Users arrive at `rate` per second, whether or not earlier ones have been served. Each requests a page from
+/// a web server, which does some work and then queries a database. Every server has a queue and handles one
+/// request per worker at a time. It rejects new requests once `queue_cap` are waiting.
 ///
-/// Users share out their requests among the web servers by `policy`. With `balancers`, these do it for them,
-/// and the web servers need no database. Whoever shares out asks each server every second whether it runs. A
-/// server that is slow says yes (`slow_web`). So `policy round_robin` is the classic mistake: it sends a
-/// slow server as many requests as the others.
+/// Requests are distributed across the web servers according to `policy`, either by the users themselves or,
+/// with `balancers`, by load balancers. In that case the web servers use no database. Whoever distributes
+/// requests runs a health check on each server every second, but a slow server (`slow_web`) still passes it.
+/// That makes `policy round_robin` the classic mistake: it sends the slow server as many requests as the
+/// others.
 ///
 /// Each server is an M/M/c queue, and together the tiers form a Jackson network.
 struct WebTiers: System {
@@ -19,7 +20,9 @@ struct WebTiers: System {
     case twoChoices = "two_choices"
     case leastConnections = "least_connections"
   }
+
   enum Tier: Sendable { case users, balancers, web, databases }
+
   var rate = 60
   var web = 4
   var workers = 1
@@ -31,15 +34,17 @@ struct WebTiers: System {
   var queueCap = 200
   var timeout = Duration.seconds(10)
 
-  /// The mean work for one request, in microseconds: 50 pages a second, and 120 answers of a database.
+  /// The mean service time of a page in microseconds, which is 50 pages per second for each worker.
   static let pageWork: Int64 = 20_000
+  /// The mean service time of a database query in microseconds, which is 120 queries per second.
   static let queryWork: Int64 = 8_333
   /// How many times longer the slow web server takes.
   static let slowness: Int64 = 10
-  /// For how many of a hundred pages the cache has what the database would say.
+  /// The percentage of pages whose query result is in the cache.
   static let cacheHits: Int64 = 60
 
   init() {}
+
   static let description = SystemDescription(
     name: "web-tiers", version: 3, title: "Scaling a web application",
     summary: "Users request pages from web servers, which query a database. Every server has a queue.",
@@ -50,7 +55,9 @@ struct WebTiers: System {
     ],
     leftOut: "writes (which every database replica has to apply), and user retries",
     shape: .tiers, nodes: ["users"] + (1...8).map { "web\($0)" } + ["db1", "db2"])
+
   static let latency = Duration.milliseconds(1)
+
   static let parameters: [Parameter<WebTiers>] = [
     .count("web", \.web, 1...1_000, "how many web servers are in use"),
     .count("workers", \.workers, 1...100, "how many requests a web server handles at once"),
@@ -66,6 +73,7 @@ struct WebTiers: System {
       "the queue length at which a server rejects requests; 0 for no limit"),
     .time("timeout", \.timeout, .seconds(1)...(.seconds(86_400)), "how long a user waits for a page"),
   ]
+
   static let metrics: [Metric<WebTiers>] = [
     Metric("pages", .int, "pages served per second, averaged over the last 5 s") {
       .int($0.users?.pages ?? 0)
@@ -78,6 +86,7 @@ struct WebTiers: System {
     },
     Metric("cost", .int, "the price of all servers and the cache, in coins") { .int($0.system.cost) },
   ]
+
   static let series: [Series<WebTiers>] = [
     Series("pages", "users who got a page", unit: .perSecond, chart: "Users") {
       $0.users?.served.series(until: $0.now) ?? []
@@ -89,29 +98,40 @@ struct WebTiers: System {
       $0.users?.latencies.series(until: $0.now) ?? []
     },
   ]
+
   static let invariants = [
-    Invariant<Computer>("every request is served, failed or still pending") { computers in
-      computers.allSatisfy { $0.areUsersAccountedFor }
+    Invariant<Computer>("every request is served, failed or still pending") { machines in
+      machines.allSatisfy { $0.areUsersAccountedFor }
     },
-    Invariant("no server is idle while requests are in its queue") { computers in
-      computers.allSatisfy { $0.station.working > 0 || $0.station.waiting == 0 }
+    Invariant("no server is idle while requests are in its queue") { machines in
+      machines.allSatisfy { $0.station.working > 0 || $0.station.waiting == 0 }
     },
   ]
+
   static let eventualInvariants = [
-    Invariant<Computer>("p99 latency is under a second") { computers in
-      computers.allSatisfy { computer in
-        computer.users.map { $0.slowest.map { $0 < 1_000_000 } ?? false } ?? true
+    Invariant<Computer>("p99 latency is under a second") { machines in
+      machines.allSatisfy { machine in
+        guard let users = machine.users else { return true }
+        guard let p99 = users.slowest else { return false }
+        return p99 < 1_000_000
       }
     }
   ]
+
   static let settling = Duration.seconds(30)
 
-  /// Toy prices: a web server that is twice as large costs more than two small ones.
+  /// The total cost at made-up prices, chosen so that one large web server costs more than two of half the
+  /// size.
   var cost: Int {
-    web * workers * (workers + 1) / 2 + (balancers == 0 ? 5 * databases + (cache ? 2 : 0) : balancers)
+    let webCost = web * workers * (workers + 1) / 2
+    guard balancers == 0 else { return webCost + balancers }
+    return webCost + 5 * databases + (cache ? 2 : 0)
   }
-  /// The nodes of a tier that are in use. The first node has the users. If there are balancers, the next two
-  /// are kept for them, and else the last two for databases. The rest is for web servers.
+
+  /// Returns the nodes that are in use in a tier.
+  ///
+  /// The first node represents the users. With load balancers, the next two nodes are reserved for them.
+  /// Without, the last two are reserved for databases. The rest are web servers.
   func nodes(of tier: Tier, in nodes: [NodeID]) -> [NodeID] {
     let isBalanced = balancers > 0
     let servers = nodes.dropFirst()
@@ -122,36 +142,40 @@ struct WebTiers: System {
     case .databases: return Array(servers.suffix(2).prefix(isBalanced ? 0 : databases))
     }
   }
-  /// A request that was lost counts as slow only when its user gives up.
+
+  /// A lost request affects the latency only once its user times out, so recovery has to outlast `timeout`.
   var recovery: Duration { max(Self.settling, timeout + .seconds(20)) }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Computer {
-    var passed = 0
-    if case .restart(let kept) = power { passed = kept }
-    return Computer(id, nodes, self, passed: passed)
+    var forwardedCount = 0
+    if case .restart(let savedCount) = power { forwardedCount = savedCount }
+    return Computer(id, nodes, self, passed: forwardedCount)
   }
+
   func adjust(_ node: inout Computer) { node.adjust(self) }
 }
 
 extension Simulation<WebTiers> {
-  /// What the users have measured, also if their node is down.
+  /// The users and their measurements, even if their node is down.
   fileprivate var users: WebTiers.Users? { process(lastAt: NodeID(0))?.users }
 }
 
 extension WebTiers {
-  /// One node: the users, a balancer, a web server or a database.
+  /// One node: the users, a load balancer, a web server or a database.
   struct Computer: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
-      /// The number is that of the sender.
+      /// Both carry the request number that the requester assigned.
       case request(Int), response(Int)
-      /// Too many wait at the server, or no server runs.
+      /// The server's queue is full, or no server is healthy.
       case reject(Int)
       case check, healthy
     }
+
     enum Timer: Hashable, NamedKinds {
       case arrive, second, check
-      /// A worker has finished.
+      /// The worker with this index has finished its request.
       case done(Int)
     }
 
@@ -160,44 +184,59 @@ extension WebTiers {
     private var settings: WebTiers
     /// Nil if the node is not in use.
     private var tier: Tier?
-    /// The mean work for one request, in microseconds.
+    /// The mean service time of a request, in microseconds.
     private var work: Int64 = 0
     private var dealer: Dealer
     private(set) var station = Station()
     private(set) var users: Users?
 
-    init(_ id: NodeID, _ nodes: [NodeID], _ settings: WebTiers, passed: Int) {
+    init(_ id: NodeID, _ nodes: [NodeID], _ settings: WebTiers, passed forwardedCount: Int) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
-      dealer = Dealer(passed: passed, nodes: nodes.count)
+      dealer = Dealer(passed: forwardedCount, nodes: nodes.count)
       if id.index == 0 { users = Users() }
       adjust(settings)
     }
-    /// How many requests it has passed on. It is on disk, so that a late answer never matches a newer
-    /// request.
+
+    /// How many requests this node has forwarded. It's persisted so that request numbers are never reused,
+    /// and a late response can't match a newer request.
     var disk: Int { dealer.count }
+
     static let fields: [NodeField<Computer>] = [
       NodeField("busy", .percent, "on a server: worker utilization over the last second") { node in
-        node.isServer ? node.station.busy.map { .percent(ppm: $0 * 10_000) } ?? .none : .none
+        guard node.isServer, let percent = node.station.busy else { return .none }
+        return .percent(ppm: percent * 10_000)
       },
       NodeField("queue", .int, "on a server: how many requests are queued") {
         $0.isServer ? .int($0.station.waiting) : .none
       },
       NodeField(
         "rps", .int, "requests served in the last second; on users: pages received"
-      ) { node in node.isServer ? .int(node.station.answers) : node.users.map { .int($0.last) } ?? .none },
+      ) { node in
+        if node.isServer { return .int(node.station.answers) }
+        return node.users.map { .int($0.last) } ?? .none
+      },
     ]
+
     var badge: Badge {
-      Badge(tier == nil ? "OFF" : isFull ? "FULL" : "", tone: isFull ? .bad : .plain)
+      let loadLabel = isFull ? "FULL" : ""
+      return Badge(tier == nil ? "OFF" : loadLabel, tone: isFull ? .bad : .plain)
     }
+
     private var isServer: Bool { tier == .web || tier == .databases }
-    /// Whether a request that comes now has to wait for half a second or longer.
+
+    /// Whether a new request can expect to wait at least half a second.
     private var isFull: Bool { Int64(station.waiting) * work >= 500_000 * Int64(workers) }
-    var areUsersAccountedFor: Bool { users.map { $0.all == $0.over + dealer.waiting } ?? true }
+
+    var areUsersAccountedFor: Bool {
+      guard let users else { return true }
+      return users.all == users.over + dealer.waiting
+    }
 
     private var workers: Int { tier == .web ? settings.workers : 1 }
 
+    /// Applies new settings, which can change this node's tier and the servers that it forwards to.
     mutating func adjust(_ settings: WebTiers) {
       self.settings = settings
       tier = [Tier.users, .balancers, .web, .databases].first {
@@ -206,7 +245,8 @@ extension WebTiers {
       let balancers = settings.nodes(of: .balancers, in: nodes)
       let web = settings.nodes(of: .web, in: nodes)
       let isSlow = settings.slowWeb > 0 && web.dropFirst(settings.slowWeb - 1).first == id
-      work = tier == .databases ? WebTiers.queryWork : WebTiers.pageWork * (isSlow ? WebTiers.slowness : 1)
+      let pageTime = WebTiers.pageWork * (isSlow ? WebTiers.slowness : 1)
+      work = tier == .databases ? WebTiers.queryWork : pageTime
       switch tier {
       case .users where !balancers.isEmpty: dealer.serve(by: balancers)
       case .users, .balancers: dealer.serve(by: web)
@@ -214,8 +254,9 @@ extension WebTiers {
       case .databases, nil: dealer.serve(by: [])
       }
     }
-    mutating func keepMeasures(of last: Computer) {
-      if let last = last.users { users?.keepMeasures(of: last) }
+
+    mutating func keepMeasures(of previous: Computer) {
+      if let previousUsers = previous.users { users?.keepMeasures(of: previousUsers) }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
@@ -224,6 +265,7 @@ extension WebTiers {
       io.setTimer(.check, after: .milliseconds(500))
       awaitUser(&io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       let now = io.monotonic.microseconds
       switch timer {
@@ -235,8 +277,8 @@ extension WebTiers {
         io.setTimer(.second, after: .seconds(1))
         station.measure(at: now, workers: workers)
         let timeout = settings.timeout.inMicroseconds
-        let lost = dealer.giveUp(before: now - timeout)
-        users?.giveUp(lost, after: timeout, at: now)
+        let expiredCount = dealer.giveUp(before: now - timeout)
+        users?.giveUp(expiredCount, after: timeout, at: now)
         users?.measure(at: now)
       case .check:
         io.setTimer(.check, after: .seconds(1))
@@ -244,8 +286,8 @@ extension WebTiers {
         io.broadcast(.check, to: dealer.servers)
       case .done(let worker):
         if let job = station.finish(worker, at: now) {
-          let isKnown = settings.cache && io.random.below(100) < WebTiers.cacheHits
-          if dealer.servers.isEmpty || isKnown {
+          let isCacheHit = settings.cache && io.random.below(100) < WebTiers.cacheHits
+          if dealer.servers.isEmpty || isCacheHit {
             io.send(.response(job.number), to: job.sender)
           } else {
             pass(job.number, of: job.sender, &io)
@@ -254,12 +296,14 @@ extension WebTiers {
         begin(&io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .request(let number) where tier == .balancers: pass(number, of: sender, &io)
       case .request(let number):
         guard station.take(.init(sender: sender, number: number), most: settings.queueCap) else {
-          return io.send(.reject(number), to: sender)
+          io.send(.reject(number), to: sender)
+          return
         }
         begin(&io)
       case .response(let number): close(number, isAnswered: true, &io)
@@ -270,14 +314,17 @@ extension WebTiers {
     }
 
     private mutating func awaitUser(_ io: inout Effects<Self>) {
-      if let time = users?.next(rate: settings.rate) { io.setTimer(.arrive, after: time) }
+      if let delay = users?.next(rate: settings.rate) { io.setTimer(.arrive, after: delay) }
     }
+
+    /// Assigns queued requests to idle workers.
     private mutating func begin(_ io: inout Effects<Self>) {
       while let worker = station.begin(workers: workers, at: io.monotonic.microseconds) {
         io.setTimer(.done(worker), after: io.random.exponential(mean: .microseconds(work)))
       }
     }
-    /// Passes a request on to a server of the next tier.
+
+    /// Forwards a request to a server in the next tier, or rejects it if none is healthy.
     private mutating func pass(_ number: Int, of sender: NodeID, _ io: inout Effects<Self>) {
       let now = io.monotonic.microseconds
       if let server = dealer.pass(number, of: sender, settings.policy, at: now, &io.random) {
@@ -288,13 +335,15 @@ extension WebTiers {
         io.send(.reject(number), to: sender)
       }
     }
-    /// Gives an answer or a refusal to whoever asked, if that is not over yet.
-    private mutating func close(_ number: Int, isAnswered: Bool, _ io: inout Effects<Self>) {
+
+    /// Relays a response or rejection to the original requester, unless the request has already completed or
+    /// timed out.
+    private mutating func close(_ number: Int, isAnswered succeeded: Bool, _ io: inout Effects<Self>) {
       guard let request = dealer.close(number) else { return }
       let now = io.monotonic.microseconds
       if request.sender != id {
-        io.send(isAnswered ? .response(request.number) : .reject(request.number), to: request.sender)
-      } else if isAnswered {
+        io.send(succeeded ? .response(request.number) : .reject(request.number), to: request.sender)
+      } else if succeeded {
         users?.get(after: now - request.since, at: now)
       } else {
         users?.turnAway(at: now)

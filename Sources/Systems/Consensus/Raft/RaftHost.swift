@@ -1,0 +1,59 @@
+import Engine
+
+/// A node that embeds a Raft server, wrapping the server's messages and timers in its own types.
+protocol RaftHost: Node {
+  associatedtype Command: CustomStringConvertible & Sendable
+  var raft: RaftServer<Self> { get }
+  static func message(_ message: RaftMessage<Command>) -> Message
+  static func timer(_ timer: RaftTimer) -> Timer
+}
+
+/// The history of one server, recorded for invariants and charts. The protocol never reads it.
+struct RaftMeasures: Sendable {
+  /// The terms in which this server was elected leader.
+  var won: Set<Int> = []
+  var lastWon: Int?
+  /// The log as of this server's last append as leader.
+  var written = LogMark()
+  /// The longest log prefix that this server has ever applied.
+  var applied = LogMark()
+  /// The term that this server was in when it applied the last entry of `appliedPrefix`.
+  var appliedIn = 0
+  /// How many elections this server started in each second.
+  var elections = EachSecond()
+}
+
+extension RaftHost {
+  /// The five safety properties of Figure 3, in the paper's order.
+  static var safety: [Invariant<Self>] {
+    [
+      Invariant("at most one leader is elected in each term") { nodes in
+        nodes.allSatisfy { node in
+          guard let term = node.raft.measures.lastWon else { return true }
+          return nodes.allSatisfy { $0.raft.id == node.raft.id || !$0.raft.measures.won.contains(term) }
+        }
+      },
+      Invariant("a leader only appends to its log") { nodes in
+        nodes.allSatisfy { $0.raft.role != .leader || $0.raft.disk.log.has($0.raft.measures.written) }
+      },
+      Invariant("logs that share an entry's index and term are identical up to that entry") { nodes in
+        nodes.allSatisfy { node in nodes.allSatisfy { $0.raft.disk.log.matches(node.raft.disk.log) } }
+      },
+      Invariant("every leader has all entries that were committed before its term") { nodes in
+        nodes.allSatisfy { leader in
+          leader.raft.role != .leader
+            || nodes.allSatisfy {
+              $0.raft.measures.appliedIn > leader.raft.disk.currentTerm
+                || leader.raft.disk.log.has($0.raft.measures.applied)
+            }
+        }
+      },
+      Invariant("no two servers apply different entries at the same index") { nodes in
+        nodes.allSatisfy { node in
+          let applied = node.raft.measures.applied
+          return nodes.allSatisfy { $0.raft.lastApplied < applied.index || $0.raft.disk.log.has(applied) }
+        }
+      },
+    ]
+  }
+}

@@ -1,0 +1,68 @@
+import Engine
+
+/// A log entry: a client's command, and the term in which the leader received it.
+struct RaftEntry<Command: CustomStringConvertible & Sendable>: CustomStringConvertible, Sendable {
+  let term: Int
+  /// Nil for the no-op entry that starts a leader's term.
+  let command: Command?
+  /// The client's operation number, which stays the same across retries. Nil for a no-op.
+  let serial: Int?
+  var description: String { "\(term):\(command?.description ?? "-")" }
+}
+
+/// The term and index of a log entry. The log whose last position is greater is more up to date (§5.4.1).
+struct LogPosition: Comparable, CustomStringConvertible, Sendable {
+  let term: Int
+  let index: Int
+
+  static func < (lhs: Self, rhs: Self) -> Bool { (lhs.term, lhs.index) < (rhs.term, rhs.index) }
+
+  var description: String { "\(index) (term \(term))" }
+}
+
+/// A Raft log. Indexes start at 1, as in the paper, and index 0 stands for the empty log.
+struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
+  private(set) var entries: [RaftEntry<Command>] = []
+  /// For each entry, a digest of the log up to that entry, so that invariants don't have to compare whole
+  /// logs.
+  private var digests: [UInt64] = []
+
+  var count: Int { entries.count }
+  var end: LogPosition { position(at: count) }
+  var value: Value { .list(entries.map { .text("\($0)") }) }
+
+  func position(at index: Int) -> LogPosition {
+    LogPosition(term: index == 0 ? 0 : entries[index - 1].term, index: index)
+  }
+
+  mutating func append(_ entry: RaftEntry<Command>) {
+    var digest = Random(seed: digests.last ?? 0, stream: "\(entry)")
+    digests.append(digest.next())
+    entries.append(entry)
+  }
+
+  /// Removes the entry at `index` and all that follow it.
+  mutating func remove(from index: Int) {
+    entries.removeSubrange((index - 1)...)
+    digests.removeSubrange((index - 1)...)
+  }
+
+  /// Returns a fingerprint of the entries up to and including `index`.
+  func mark(at index: Int) -> LogMark { LogMark(index: index, digest: index == 0 ? 0 : digests[index - 1]) }
+
+  /// Whether this log starts with the entries that `prefix` identifies.
+  func has(_ prefix: LogMark) -> Bool { prefix.index <= count && self.mark(at: prefix.index) == prefix }
+
+  /// Whether the logs are identical up to the last index where their terms agree (the Log Matching property).
+  func matches(_ other: Self) -> Bool {
+    var index = min(count, other.count)
+    while index > 0, entries[index - 1].term != other.entries[index - 1].term { index -= 1 }
+    return other.has(mark(at: index))
+  }
+}
+
+/// A fingerprint of the first `index` entries of a log.
+struct LogMark: Equatable, Sendable {
+  var index = 0
+  var digest: UInt64 = 0
+}
