@@ -4,7 +4,7 @@ extension Catalog {
   /// The system that `netsplit new system` copies.
   package static let template = SystemEntry(TokenRing.self)
 
-  /// All systems of the program.
+  /// Every built-in system.
   public static let netsplit = Catalog([
     SystemEntry(ReplicatedKV.self),
     SystemEntry(PingStream.self),

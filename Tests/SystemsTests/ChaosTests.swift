@@ -6,7 +6,7 @@ import Testing
 import Wording
 import Workloads
 
-/// A short sample of what `netsplit chaos` does with thousands of seeds.
+/// A small sample of what `netsplit chaos` does with thousands of seeds.
 @Suite struct ChaosTests {
   private static func chaos(
     _ system: String, _ settings: [(String, Value)] = [], until seconds: Int64 = 60,
@@ -17,18 +17,22 @@ import Workloads
       entry, until: Instant(microseconds: seconds * 1_000_000),
       settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds)
   }
+
   private static func reproduce(_ seed: UInt64, _ system: String, _ settings: [(String, Value)]) -> Comment {
-    let set = settings.map { " --set \($0.0)=\($0.1)" }.joined()
-    return "reproduce: netsplit run \(system) --seed \(seed) --faults \(seed) --until 60s\(set)"
+    let options = settings.map { " --set \($0.0)=\($0.1)" }.joined()
+    return "reproduce: netsplit run \(system) --seed \(seed) --faults \(seed) --until 60s\(options)"
   }
 
+  /// A system and the settings to run it with.
   struct Case: Sendable, CustomTestStringConvertible {
     let system: String
     let settings: [(String, Value)]
+
     init(_ system: String, _ settings: (String, Value)...) {
       self.system = system
       self.settings = settings
     }
+
     var testDescription: String { ([system] + settings.map { "\($0.0)=\($0.1)" }).joined(separator: " ") }
   }
 
@@ -37,24 +41,25 @@ import Workloads
     arguments: [
       Case("heartbeat-failover", ("rule", .text("majority"))), Case("replicated-kv"), Case("ping-stream"),
       Case("ping-stream", ("transport", .text("tcp"))), Case("heartbeat-fd"),
-    ]) func aSystemKeepsItsPromisesUnderEveryFaultThatItClaimsToSurvive(_ what: Case) throws
+    ]) func `a system upholds its guarantees under every fault it claims to survive`(_ testCase: Case) throws
   {
-    let chaos = try Self.chaos(what.system, what.settings)
-    var faults = 0
-    var acknowledged = 0
+    let chaos = try Self.chaos(testCase.system, testCase.settings)
+    var faultCount = 0
+    var acknowledgedCount = 0
     for seed in UInt64(0)..<60 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       let violations = RunVerdict(of: run.world, demandsProgress: true).violations
-      #expect(violations.map(\.sentence) == [], Self.reproduce(seed, what.system, what.settings))
-      faults += run.world.rows(of: "faults")?.count ?? 0
-      acknowledged += run.world.history.count(where: \.isAcknowledged)
+      #expect(violations.map(\.sentence) == [], Self.reproduce(seed, testCase.system, testCase.settings))
+      faultCount += run.world.rows(of: "faults")?.count ?? 0
+      acknowledgedCount += run.world.history.count(where: \.isAcknowledged)
     }
-    #expect(faults > 1_000, "the plans are too tame to say anything")
-    #expect(acknowledged > 500 || chaos.entry.schema.requests.isEmpty, "too little is asked")
+    #expect(faultCount > 1_000, "the plans are too mild to prove anything")
+    #expect(
+      acknowledgedCount > 500 || chaos.entry.schema.requests.isEmpty, "too few operations were acknowledged")
   }
 
-  /// Promotion on one's own opinion; acknowledging before the copy; a restart that forgets its disk; damage
-  /// that nobody notices; a disk that loses or tears what it was told to keep; a read without a write-back.
+  /// Classic bugs, such as unilateral promotion, acknowledging before replicating, losing state on restart,
+  /// undetected corruption, lost or torn disk writes, and reading without a write-back.
   static let bugs: [(Case, [FaultKind]?)] = [
     (Case("heartbeat-failover", ("rule", .text("alone"))), nil),
     (Case("heartbeat-failover", ("rule", .text("majority")), ("persist", .bool(false))), nil),
@@ -69,14 +74,16 @@ import Workloads
   ]
 
   @Test(.long, arguments: bugs)
-  func aClassicBugIsFoundWithinAFewSeedsAndShrunkToAScriptThatShowsIt(_ what: Case, _ kinds: [FaultKind]?)
+  func `chaos finds a classic bug and shrinks it to a script that reproduces it`(
+    _ testCase: Case, _ kinds: [FaultKind]?
+  )
     throws
   {
-    let chaos = try Self.chaos(what.system, what.settings, kinds: kinds)
-    var found: Chaos.FailingSeed?
-    for seed in UInt64(0)..<60 where found == nil { found = try chaos.failure(of: seed) }
-    let violation = try #require(found, "the check cannot fail")
-    let shrinking = try #require(Shrinking(violation, of: chaos, mostRuns: 60))
+    let chaos = try Self.chaos(testCase.system, testCase.settings, kinds: kinds)
+    var firstFailure: Chaos.FailingSeed?
+    for seed in UInt64(0)..<60 where firstFailure == nil { firstFailure = try chaos.failure(of: seed) }
+    let failure = try #require(firstFailure, "no seed exposed the bug")
+    let shrinking = try #require(Shrinking(failure, of: chaos, mostRuns: 60))
     #expect(shrinking.script.commands.count < shrinking.firstCount)
     let text = CommandText(roster: chaos.roster, schema: chaos.entry.schema)
     let lines = ScriptText.print(Script(commands: shrinking.script.commands), text: text)
@@ -84,21 +91,21 @@ import Workloads
     script.until = shrinking.script.until
     let start = chaos.settings.map { Timed(Position.start, $0) }
     let scenario = Scenario(
-      system: chaos.entry, seed: violation.seed, roster: chaos.roster, script: start + script.commands)
+      system: chaos.entry, seed: failure.seed, roster: chaos.roster, script: start + script.commands)
     let run = Run(
       name: "shrunk", scenario: scenario, branches: Branches(end: try #require(script.until)))
     let verdict = RunVerdict(
       of: Playback(playing: run).world, demandsProgress: shrinking.demandsProgress)
-    #expect(verdict.violations.map(\.promise).contains(violation.violation.promise))
+    #expect(verdict.violations.map(\.promise).contains(failure.violation.promise))
   }
 
-  @Test func whatACommandBreaksByItselfIsFoundToo() throws {
+  @Test func `a violation caused directly by a command is detected`() throws {
     let world = try play(
       "replicated-kv", "set ack at_once\n1s op n1 write greeting bye", until: "1s")
     #expect(world.violations == ["acknowledged writes are on disk on a majority of replicas"])
   }
 
-  /// The settings under which a system sends kinds of message that it does not send otherwise.
+  /// Settings that make a system send kinds of messages that it doesn't send by default.
   private static let talkative: [String: (name: String, values: [String])] = [
     "workshop": ("queue", ["on"]), "raft": ("prevote", ["on"]),
     "heartbeat-failover": ("rule", ["majority"]), "kafka": ("commit", ["after"]),
@@ -108,35 +115,35 @@ import Workloads
     "swim": ("detector", ["all_to_all"]), "token-bank": ("audit", ["naive"]),
   ]
 
-  @Test(.long) func messagesAndFieldsHaveTheNamesThatTheSystemSays() throws {
+  @Test(.long) func `messages and timers match the kinds that their system declares`() throws {
     for entry in Catalog.netsplit.all {
       let name = entry.schema.description.name
-      // The settings come in turns, and the usual ones last.
-      let talkative = Self.talkative[name].map { talk in
-        talk.values.map { [(talk.name, $0 == "on" ? Value.bool(true) : .text($0))] }
+      // Cycle through the extra settings, ending with the defaults.
+      let extraVariants = Self.talkative[name].map { setting in
+        setting.values.map { [(setting.name, $0 == "on" ? Value.bool(true) : .text($0))] }
       }
-      let turns = (talkative ?? []) + [[]]
-      var sent: Set<String> = []
+      let variants = (extraVariants ?? []) + [[]]
+      var sentKinds: Set<String> = []
       for seed in UInt64(0)..<200
-      where seed < (isSweep ? 4 : 1) || !sent.isSuperset(of: entry.schema.messageKinds) {
-        let settings = turns[Int(seed) % turns.count]
+      where seed < (isSweep ? 4 : 1) || !sentKinds.isSuperset(of: entry.schema.messageKinds) {
+        let settings = variants[Int(seed) % variants.count]
         let chaos = try Self.chaos(name, settings)
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         #expect(world.misnamed() == [], Self.reproduce(seed, name, settings))
         #expect((world as? any TimerInspectable)?.misnamedTimers == [], Self.reproduce(seed, name, settings))
-        sent.formUnion(world.sentKinds)
+        sentKinds.formUnion(world.sentKinds)
       }
-      #expect(Set(entry.schema.messageKinds).subtracting(sent) == [], "\(name): never sent")
-      let usable = Set(entry.schema.messageKinds + entry.schema.requests.map(\.kind) + ["reply"])
-      #expect(sent.subtracting(usable) == [], "\(name)")
-      // A command such as `drop a>b read#1` has to mean one of them.
+      #expect(Set(entry.schema.messageKinds).subtracting(sentKinds) == [], "\(name): never sent")
+      let declaredKinds = Set(entry.schema.messageKinds + entry.schema.requests.map(\.kind) + ["reply"])
+      #expect(sentKinds.subtracting(declaredKinds) == [], "\(name)")
+      // Names must be unique, or a command such as `drop a>b read#1` would be ambiguous.
       let kinds = entry.schema.allMessageKinds
       #expect(Set(kinds).count == kinds.count, "\(name): a message and a request have the same name")
     }
   }
 
-  @Test(.long) func aRunWhoseMessagesMultiplyWithoutEndIsEndedAndSaysSo() throws {
-    // Each copy of a ball is passed on like the ball itself.
+  @Test(.long) func `a message storm ends the run and is reported as a violation`() throws {
+    // Every duplicate of the ball is passed back and forth like the original.
     let chaos = Chaos(
       Workload.pingPong.system, until: Instant(microseconds: 60_000_000), kinds: [.duplicate])
     let world = chaos.play(try chaos.plan(3), seed: 3).world
@@ -146,20 +153,22 @@ import Workloads
   }
 }
 
+/// Tests the generator of random fault plans.
 @Suite struct FaultPlanTests {
   private let schema = Catalog.netsplit.all[0].schema
   private var roster: Roster { Roster(nodes: schema.description.nodes, clients: schema.description.clients) }
+
   private func plan(_ seed: UInt64, kinds: [FaultKind]? = FaultKind.allCases) throws -> FaultPlan {
     try FaultPlan(
       seed: seed, schema: schema, roster: roster, until: Instant(microseconds: 60_000_000), kinds: kinds)
   }
 
-  @Test func aSeedAlwaysGivesTheSamePlanAndAnotherOneAnother() throws {
+  @Test func `the same seed gives the same plan, and different seeds give different plans`() throws {
     #expect(try plan(1) == plan(1))
     #expect(try plan(1).steps != plan(2).steps)
   }
 
-  @Test(.long) func eachKindOfFaultIsThereInSomePlansAndMissingInOthers() throws {
+  @Test(.long) func `every kind of fault appears in some plans but not in all`() throws {
     let plans = try (UInt64(0)..<200).map { try plan($0) }
     for kind in FaultKind.allCases {
       let count = plans.count { $0.kinds.contains(kind) }
@@ -167,31 +176,31 @@ import Workloads
     }
   }
 
-  @Test func aKindThatIsTakenAwayLeavesTheStepsOfTheOthersAsTheyWere() throws {
-    var compared = 0
+  @Test func `excluding one kind of fault leaves the other steps unchanged`() throws {
+    var comparisonCount = 0
     for seed in UInt64(0)..<20 {
-      let whole = try plan(seed)
-      let part = try plan(seed, kinds: FaultKind.allCases.filter { $0 != .slow })
-      guard whole.kinds.contains(.slow), whole.kinds.count > 1 else { continue }
-      let rest = whole.steps.filter { step in
+      let fullPlan = try plan(seed)
+      let reducedPlan = try plan(seed, kinds: FaultKind.allCases.filter { $0 != .slow })
+      guard fullPlan.kinds.contains(.slow), fullPlan.kinds.count > 1 else { continue }
+      let otherSteps = fullPlan.steps.filter { step in
         if case .command(.fault(.slow)) = step.content { false } else { true }
       }
-      #expect(rest == part.steps, "seed \(seed)")
-      compared += 1
+      #expect(otherSteps == reducedPlan.steps, "seed \(seed)")
+      comparisonCount += 1
     }
-    #expect(compared > 4)
+    #expect(comparisonCount > 4)
   }
 
-  @Test(.long) func everyCommandOfAPlanIsReadBackFromItsText() throws {
+  @Test(.long) func `every command in a plan round-trips through its text`() throws {
     let chaos = Chaos(
       Catalog.netsplit.all[0], until: Instant(microseconds: 60_000_000), kinds: FaultKind.allCases)
     let text = CommandText(roster: roster, schema: schema)
-    var verbs: Set<String> = []
+    var commandNames: Set<String> = []
     for seed in UInt64(0)..<40 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       for timed in run.commands {
         let line = text.print(timed.content)
-        verbs.insert(String(line.prefix { $0 != " " }))
+        commandNames.insert(String(line.prefix { $0 != " " }))
         #expect(try text.parse(line) == timed.content, "\(line)")
       }
       #expect(run.world.unhealed == [], "seed \(seed)")
@@ -199,10 +208,10 @@ import Workloads
     let expected =
       ["crash", "freeze", "slow", "partition", "cut", "clog", "link", "drop", "duplicate"]
       + ["hold", "release", "deliver", "corrupt", "clock", "heal", "restart", "restore", "op"]
-    #expect(Set(expected).subtracting(verbs) == [])
+    #expect(Set(expected).subtracting(commandNames) == [])
   }
 
-  @Test func aPlanNeedsTimeForAllItsPhases() {
+  @Test func `a plan that is too short for all its phases is rejected`() {
     #expect(throws: PlanTooShort.self) {
       try FaultPlan(seed: 1, schema: schema, roster: roster, until: Instant(microseconds: 5_000_000))
     }
@@ -210,24 +219,25 @@ import Workloads
 }
 
 extension World {
-  /// The badges that are too long, and the messages that do not begin with the name of their kind.
+  /// Describes each badge that's too long and each message whose text doesn't start with its kind.
   func misnamed() -> [String] {
-    var wrong: [String] = []
+    var problems: [String] = []
     for node in nodes {
       guard let inspection = node.inspection else { continue }
-      if inspection.badge.count > 5 { wrong.append("the badge \(inspection.badge) is too long") }
+      if inspection.badge.count > 5 { problems.append("the badge \(inspection.badge) is too long") }
     }
     let sends = (0..<traceCount).lazy.filter { traceKind($0) == .send }
-    // Enough of a busy system's: each is put into words.
+    // Formatting is slow, so only check a sample of a busy system's messages.
     for line in sends.prefix(2_000).map(traceLine) {
       guard let kind = line.message?.kind, schema.messageKinds.contains(kind) else { continue }
       if line.text.split(separator: " ").first.map(String.init) != kind {
-        wrong.append("\(line.text) is of the kind \(kind)")
+        problems.append("\(line.text) is of the kind \(kind)")
       }
     }
-    return wrong
+    return problems
   }
-  /// The kinds of message that were sent.
+
+  /// The kinds of messages that were sent.
   var sentKinds: Set<String> {
     Set((0..<traceCount).filter { traceKind($0) == .send }.compactMap { traceEvent($0).message?.kind })
   }

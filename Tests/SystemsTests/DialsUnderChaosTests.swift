@@ -4,11 +4,11 @@ import Sessions
 import Systems
 import Testing
 
-/// What chaos demands of a system whose numbers and times are not the usual ones.
+/// Checks what chaos expects of a system whose settings differ from the defaults.
 @Suite struct DialsUnderChaosTests {
-  /// - Parameter words: a system and its dials, such as `raft spread=0s`.
-  private func chaos(_ words: String) throws -> Chaos {
-    let words = words.split(separator: " ").map(String.init)
+  /// - Parameter specification: A system's name followed by its settings, such as `raft spread=0s`.
+  private func chaos(_ specification: String) throws -> Chaos {
+    let words = specification.split(separator: " ").map(String.init)
     let entry = try Catalog.netsplit.entry(named: words[0])
     let text = CommandText(roster: entry.schema.roster(), schema: entry.schema)
     let settings = try words.dropFirst().map { try text.parse("set " + $0.replacing("=", with: " ")) }
@@ -25,9 +25,11 @@ import Testing
       ("queue-server max_retries=4 queue_cap=64 population=2", 416),
       ("token-bank senders=1", 368),
     ])
-  func `a system is not accused of doing what its dials say`(_ words: String, _ seed: UInt64) throws {
-    let chaos = try chaos(words)
-    let command = "netsplit chaos \(words.replacing(" ", with: " --set ")) --seeds \(seed)"
+  func `behavior that the settings call for isn't reported as a violation`(
+    _ specification: String, _ seed: UInt64
+  ) throws {
+    let chaos = try chaos(specification)
+    let command = "netsplit chaos \(specification.replacing(" ", with: " --set ")) --seeds \(seed)"
     #expect(try chaos.failure(of: seed)?.violation == nil, "reproduce: \(command)")
     #expect(chaos.unmetAssumption == nil)
   }
@@ -42,23 +44,25 @@ import Testing
       ("generals generals=3", 0, "four generals"),
       ("service-registry retries=0", 0, "without a retry"),
     ])
-  func `dials that are said not to work do break a promise`(_ words: String, _ seed: UInt64, _ reason: String)
+  func `settings with an unmet assumption really do violate a guarantee`(
+    _ specification: String, _ seed: UInt64, _ reason: String
+  )
     throws
   {
-    let chaos = try chaos(words)
+    let chaos = try chaos(specification)
     #expect(chaos.unmetAssumption?.contains(reason) == true)
-    let breaks = try (seed..<seed + 40).contains { seed in
+    let hasViolation = try (seed..<seed + 40).contains { seed in
       !RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, demandsProgress: true).violations
         .isEmpty
     }
-    #expect(breaks)
+    #expect(hasViolation)
   }
 
-  @Test func `the usual dials of every system can work`() {
+  @Test func `every system's default settings meet its assumptions`() {
     for entry in Catalog.netsplit.all { #expect(Chaos(entry).unmetAssumption == nil, "\(entry.name)") }
   }
 
-  @Test func `a timeout that is shorter than the heartbeat is said not to work`() throws {
+  @Test func `a timeout shorter than the heartbeat interval is reported as unworkable`() throws {
     let chaos = try chaos("heartbeat-fd heartbeat=2s timeout=200ms")
     let obstacle = #expect(throws: ChaosObstacle.self) {
       for seed in UInt64(0)..<10 { _ = try chaos.failure(of: seed) }

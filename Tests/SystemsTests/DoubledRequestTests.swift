@@ -4,35 +4,35 @@ import Sessions
 import Systems
 import Testing
 
-/// The network can deliver a request twice, the second time long after the first.
+/// The network can deliver a duplicate of a request long after the original, and systems must ignore it.
 @Suite struct DoubledRequestTests {
-  /// Every system whose clients write, with the rules under which it does so.
+  /// Every system, paired with the `set` commands for each variant to test.
   static let cases: [(String, [String])] = Catalog.netsplit.all.flatMap { entry in
-    let rules: [String: [String]] = ["heartbeat-failover": ["set rule alone", "set rule majority"]]
-    return (rules[entry.name] ?? [""]).map { (entry.name, $0.isEmpty ? [] : [$0]) }
+    let variants: [String: [String]] = ["heartbeat-failover": ["set rule alone", "set rule majority"]]
+    return (variants[entry.name] ?? [""]).map { (entry.name, $0.isEmpty ? [] : [$0]) }
   }
 
   @Test(.long, arguments: cases)
-  func `a write that arrives again much later changes nothing`(_ system: String, _ rules: [String]) throws {
+  func `a late duplicate of a write has no effect`(_ system: String, _ setup: [String]) throws {
     let entry = try Catalog.netsplit.entry(named: system)
     for example in entry.schema.description.examples {
-      let once = try Self.play(entry, rules, example, deliversCopy: false)
+      let once = try Self.play(entry, setup, example, deliversCopy: false)
       guard let once else { continue }
-      let twice = try #require(try Self.play(entry, rules, example, deliversCopy: true))
-      #expect(once == twice, "\(system): \(example), once and twice")
+      let twice = try #require(try Self.play(entry, setup, example, deliversCopy: true))
+      #expect(once == twice, "\(system): \(example), with and without the duplicate")
     }
   }
 
-  /// Plays a write whose request is doubled, then all other examples, then the copy. Returns what the nodes
-  /// show in the end; nil if the example does not write.
+  /// Issues `example` and duplicates its request, issues all the other examples, and finally delivers or
+  /// drops the duplicate. Returns the nodes' final fields, or nil if the example isn't a client's write.
   private static func play(
-    _ entry: SystemEntry, _ rules: [String], _ example: String, deliversCopy: Bool
+    _ entry: SystemEntry, _ setup: [String], _ example: String, deliversCopy: Bool
   ) throws -> [[Field]]? {
     let roster = entry.schema.roster()
     let text = CommandText(roster: roster, schema: entry.schema)
     guard let client = roster.clients.first?.name else { return nil }
     var world = entry.make(Setup(seed: 5, roster: roster))
-    for rule in rules { try world.apply(text.parse(rule), by: .script) }
+    for line in setup { try world.apply(text.parse(line), by: .script) }
     world.run(until: Instant.zero + .seconds(1))
     try world.apply(text.parse("op \(client) \(example)"), by: .learner)
     guard world.history.last?.effect == .write, let request = world.flights.first(where: \.isRequest) else {
@@ -48,11 +48,11 @@ import Testing
     world.run(until: world.now + .seconds(2))
     if deliversCopy { try world.apply(.fault(.release(copy)), by: .learner) }
     world.run(until: Instant.zero + .seconds(30))
-    // What a server saw last is no effect of the write.
+    // The `saw` field records what a server last observed, which isn't an effect of the write.
     return world.nodes.compactMap { $0.inspection?.fields.filter { $0.name != "saw" } }
   }
 
-  @Test func `chaos finds that heartbeat-failover without its table writes a doubled request twice`() throws {
+  @Test func `chaos finds that heartbeat-failover applies a duplicate twice without dedupe`() throws {
     let entry = try Catalog.netsplit.entry(named: "heartbeat-failover")
     let majority = Command.set(parameter: "rule", to: .text("majority"))
     func failure(_ settings: [Command]) throws -> String? {

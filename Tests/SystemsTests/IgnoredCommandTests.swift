@@ -1,6 +1,7 @@
 import Engine
 import Testing
 
+/// Checks which commands a run reports as having had no effect.
 @Suite struct IgnoredCommandTests {
   private func ignored(_ script: String) throws -> [IgnoredCommand] {
     try play("replicated-kv", script, until: "3s").ignoredCommands
@@ -11,9 +12,9 @@ import Testing
     "link all 30ms", "slow n2 5", "clock n1 drift 50ppm", "set ack at_once", "set scheduling manual",
   ])
   func `repeating a command has no effect`(_ line: String) throws {
-    let found = try ignored("1s \(line)\n2s \(line)")
-    #expect(found.map(\.reason) == [.redundant])
-    #expect(found.first?.time == Instant.zero + .seconds(2))
+    let commands = try ignored("1s \(line)\n2s \(line)")
+    #expect(commands.map(\.reason) == [.redundant])
+    #expect(commands.first?.time == Instant.zero + .seconds(2))
   }
 
   @Test(arguments: ["1s heal", "1s restore n1-n2", "1s isolate n1\n2s restore n1-n2", "1s slow n1 1"])
@@ -22,14 +23,14 @@ import Testing
   }
 
   @Test func `refused commands and faults for unsent messages are listed in order`() throws {
-    let found = try ignored("1s drop n1>n2 replicate#9\n2s restart n2")
-    #expect(found.map(\.reason) == [.messageNotSent, .refused(.isUp(NodeID(1)))])
+    let commands = try ignored("1s drop n1>n2 replicate#9\n2s restart n2")
+    #expect(commands.map(\.reason) == [.messageNotSent, .refused(.isUp(NodeID(1)))])
   }
 
   @Test func `a fault that waits for a message counts only if it changes that message`() throws {
-    let found = try ignored(
+    let commands = try ignored(
       "1s drop n1>n2 replicate#1\n1s hold n1>n2 replicate#1\n2s op n1 write greeting bye")
-    #expect(found.map(\.command.name) == ["hold"])
+    #expect(commands.map(\.command.name) == ["hold"])
   }
 
   @Test func `commands that work are not listed`() throws {

@@ -2,8 +2,9 @@ import Engine
 import Systems
 import Testing
 
-/// Invariants that are judged from the messages a node exchanges. Each pair of runs differs in one setting.
+/// Tests the invariants that observe a node's messages. Each pair of runs differs in one setting.
 @Suite struct MonitorTests {
+  /// A misconfiguration, and the faults that expose it.
   struct Mistake: Sendable, CustomTestStringConvertible {
     let system: String
     let setting: String

@@ -3,8 +3,10 @@ import Sessions
 import Systems
 import Wording
 
-/// Plays a script on a system of the catalog and gives the world at the end. Lines without a time come at the
-/// start; without `nodes` and `client` the system has those of its card.
+/// Runs a script on a system from the catalog and returns the final world.
+///
+/// Lines without a time run at the start. Unless the script has `nodes` or `client` lines, the system uses
+/// the nodes and clients from its description.
 func play(
   _ system: String, seed: UInt64 = 1, _ script: String = "", until end: String = "10s"
 ) throws -> any World {
@@ -18,26 +20,31 @@ func play(
 
 extension World {
   func node(_ name: String) -> NodeView? { nodes.first { $0.name == name } }
-  /// A field of a node's inspection.
+
+  /// Returns a field's value as the inspector shows it, or nil if the node has no such field.
   func field(_ node: String, _ field: String) -> Value? { self.node(node)?.inspection?[field] }
+
+  /// Returns the client's most recent operation.
   func operation(by client: String) -> Operation? {
     history.last { roster.name($0.client) == client }
   }
-  /// The column of a table.
+
+  /// Returns the values in one column of a table, or an empty array if there's no such column.
   func column(_ field: String, of table: String) -> [Value] {
     guard let schema = schema.tables.first(where: { $0.name == table }), let index = schema.index(of: field)
     else { return [] }
     return rows(of: table)?.map { $0[index] } ?? []
   }
-  /// What happened as lines, for a failure's message.
+
+  /// The whole trace, one event per line, for use in failure messages.
   var story: String {
     (0..<traceCount).map { index in
       let line = traceLine(index)
-      let who = [line.node, line.other].compactMap { $0.map(roster.name) }.joined(separator: "-")
-      return "\((line.time - .zero).text) \(who) \(line.kind) \(line.text)"
+      let participants = [line.node, line.other].compactMap { $0.map(roster.name) }.joined(separator: "-")
+      return "\((line.time - .zero).text) \(participants) \(line.kind) \(line.text)"
     }.joined(separator: "\n")
   }
 }
 
-/// The field `values` of a node of `replicated-kv` that holds this greeting and no other key.
+/// Returns the `values` field of a `replicated-kv` node that stores only this greeting.
 func greeting(_ value: String) -> Value { .list([.text("greeting=\(value)")]) }

@@ -2,7 +2,7 @@
 
 /// Gives tests access to the typed timers behind an `any World`.
 protocol TimerInspectable {
-  /// The timers in the nodes' slots whose kind disagrees with the case name that `Mirror` reports.
+  /// Describes each of the nodes' timers whose kind differs from the case name that `Mirror` reports.
   var misnamedTimers: [String] { get }
 }
 

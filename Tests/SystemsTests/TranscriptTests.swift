@@ -20,16 +20,16 @@ import Wording
   }
 
   @Test func `the golden scripts can be read, and each one names a system`() throws {
-    let scripted = try Self.scriptedSystems()
-    #expect(scripted.count >= 45)
-    #expect(Set(scripted).subtracting(Catalog.netsplit.all.map(\.name)).isEmpty)
+    let systems = try Self.scriptedSystems()
+    #expect(systems.count >= 45)
+    #expect(Set(systems).subtracting(Catalog.netsplit.all.map(\.name)).isEmpty)
   }
 
   @Test(.long, arguments: try scriptedSystems())
-  func `a script changes a system as it was written down`(_ system: String) throws {
+  func `each system's transcript matches its golden file`(_ system: String) throws {
     let run = try Self.run(of: system)
     let transcript = Transcript(of: run).lines
-    #expect(transcript.count <= 60, "nobody reads more")
+    #expect(transcript.count <= 60, "a longer transcript is too hard to review")
     try GoldenFile("runs/\(system).txt").check(
       transcript.joined(separator: "\n") + "\n",
       hint: "reproduce: netsplit run \(system) --seed 21 --script Tests/Golden/runs/\(system).script")
@@ -47,9 +47,10 @@ import Wording
   }
 }
 
-/// The commands of a run, and below each of them what changed until the next one.
+/// Lists a run's commands, each followed by what changed before the next one.
 private struct Transcript {
   private(set) var lines: [String] = []
+  /// Each node's condition and fields as of the previous command.
   private var nodes: [String: [String]] = [:]
   private var isAnswered: Set<Int> = []
   private static let width = 110
@@ -59,8 +60,10 @@ private struct Transcript {
     let commands = run.scenario.script
     let times = Set(commands.map(\.position.instant)).sorted()
     for (index, time) in times.enumerated() {
-      let now = commands.filter { $0.position.instant == time }.map { session.text.print($0.content) }
-      add("\(seconds(time - .zero))  ", now.joined(separator: "; "))
+      let commandTexts = commands.filter { $0.position.instant == time }.map {
+        session.text.print($0.content)
+      }
+      add("\(seconds(time - .zero))  ", commandTexts.joined(separator: "; "))
       session.seek(to: index + 1 < times.count ? times[index + 1] - .microseconds(1) : session.end)
       addChanges(of: session.world)
     }
@@ -72,26 +75,29 @@ private struct Transcript {
     for operation in world.history
     where operation.status != .pending && !isAnswered.contains(operation.number) {
       isAnswered.insert(operation.number)
-      let answer = operation.output.map { " \(brief($0))" } ?? ""
-      changes.append("\(world.roster.name(operation.client)) \(operation.status.text)\(answer)")
+      let output = operation.output.map { " \(brief($0))" } ?? ""
+      changes.append("\(world.roster.name(operation.client)) \(operation.status.text)\(output)")
     }
     for node in world.nodes where !node.isClient {
       let fields = (node.inspection?.fields ?? []).map { "\($0.name) \(brief($0.value))" }
       let state = [node.condition.rawValue] + fields
-      let before = nodes[node.name] ?? []
-      let new = state.enumerated().filter { !before.indices.contains($0) || before[$0] != $1 }.map(\.element)
-      if !new.isEmpty { changes.append("\(node.name) \(new.joined(separator: ", "))") }
+      let previousState = nodes[node.name] ?? []
+      let changedFields = state.enumerated().filter {
+        !previousState.indices.contains($0) || previousState[$0] != $1
+      }.map(\.element)
+      if !changedFields.isEmpty { changes.append("\(node.name) \(changedFields.joined(separator: ", "))") }
       nodes[node.name] = state
     }
     if !changes.isEmpty { add("     ", changes.joined(separator: " | ")) }
   }
 
-  /// Two lines at most: what is behind them shows in the digest.
-  private mutating func add(_ start: String, _ text: String) {
-    let room = Self.width - start.count
-    lines.append(start + text.prefix(room))
-    if text.count > room {
-      lines.append(String(repeating: " ", count: start.count) + text.dropFirst(room).prefix(room))
+  /// Appends the text, truncated to two lines. The digest still covers whatever is cut off.
+  private mutating func add(_ prefix: String, _ text: String) {
+    let availableWidth = Self.width - prefix.count
+    lines.append(prefix + text.prefix(availableWidth))
+    if text.count > availableWidth {
+      lines.append(
+        String(repeating: " ", count: prefix.count) + text.dropFirst(availableWidth).prefix(availableWidth))
     }
   }
 }

@@ -1,22 +1,29 @@
 import Engine
 
-/// A primary and its backup that, with `mode sync`, lose no acknowledged write, whoever takes over.
+/// Primary-backup replication with manual failover. With `mode sync`, a failover never loses an acknowledged
+/// write.
 ///
-/// The primary takes all writes and copies them to the backup. With `mode sync`, a write is ok when both hold
-/// it. With `mode async`, it is ok as soon as the primary holds it, and is copied later, with others. This is
-/// the classic mistake, because the last writes are lost when the backup takes over.
-/// An operator decides on that, with the request `promote`. The new primary begins an epoch and answers
-/// alone, until the other node is back and holds the same log. Then it needs the other's copy again, and says
-/// so. A node that has not heard this refuses to be promoted, because it may lack writes.
+/// The primary accepts all writes and replicates them to the backup. With `mode sync`, a write is
+/// acknowledged once both nodes have it. With `mode async`, it's acknowledged as soon as the primary has it,
+/// and replicated later in a batch. This is the classic mistake, because a failover loses the most recent
+/// writes.
+///
+/// An operator triggers a failover with the `promote` request. The new primary starts a new epoch and serves
+/// requests alone until the other node is back and has caught up. The two are then paired again: the primary
+/// resumes waiting for the backup, and tells it so. A backup that hasn't been told refuses promotion, because
+/// it may be missing writes.
 ///
 /// As in Alsberg & Day, a response means that two hosts know about the request.
 struct PrimaryBackup: System {
+  /// Whether the primary acknowledges a write before or after replicating it.
   enum Mode: String, CaseIterable, Sendable { case async, sync }
+
   var mode = Mode.sync
   var interval = Duration.milliseconds(500)
   var retry = Duration.milliseconds(500)
 
   init() {}
+
   static let description = SystemDescription(
     name: "primary-backup", version: 3, title: "Primary-backup replication",
     summary: "n1 accepts writes and replicates them to n2. An operator can promote n2.",
@@ -28,8 +35,10 @@ struct PrimaryBackup: System {
     nodes: ["n1", "n2"],
     clients: [Client(name: "user", near: "n1", tries: 2)], examples: ["add ana", "read", "promote"],
     epoch: "epoch", leader: "primary", strip: "log")
+
   static let latency = Duration.milliseconds(20)
   static let keepsOnlyLastWrite = false
+
   static let parameters: [Parameter<PrimaryBackup>] = [
     .choice(
       "mode", \.mode, "when a write is acknowledged: once both have it (sync), or the primary does (async)"),
@@ -40,13 +49,16 @@ struct PrimaryBackup: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long the primary waits before resending unacknowledged writes"),
   ]
+
   static let invariants = [
     Invariant<Server>("at most one node is primary in each epoch") { replicas in
       let epochs = replicas.filter { $0.disk.role == .primary }.map(\.disk.epoch)
       return Set(epochs).count == epochs.count
     }
   ]
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+
   static let eventualInvariants = [
     Invariant<Server>("there is one primary, and no request is left waiting") { replicas in
       replicas.count { $0.disk.role == .primary } == 1 && replicas.allSatisfy(\.pending.isEmpty)
@@ -55,26 +67,31 @@ struct PrimaryBackup: System {
       replicas.allSatisfy { $0.disk.log == replicas.first?.disk.log }
     },
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk()
     switch power {
     case .first:
       disk = Server.Disk(epoch: 1, role: id == nodes.first ? .primary : .backup, isPaired: true)
-    case .restart(let kept): disk = kept
+    case .restart(let savedDisk): disk = savedDisk
     case .wiped: break
     }
     return Server(other: nodes.first { $0 != id } ?? id, settings: self, disk: disk)
   }
+
   func adjust(_ node: inout Server) { node.settings = self }
   func epoch(of node: Server) -> Int? { node.disk.epoch }
+
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    // The primary of the latest epoch decides, also while it is down: its disk comes back with it.
+    // The latest epoch's primary is authoritative even while it's down, because its disk survives.
     let primaries = replicas.compactMap(\.disk).filter { $0.role == .primary }
     return .numbers(primaries.max { $0.epoch < $1.epoch }?.log.map(\.call) ?? [])
   }
-  /// A read returns all writes, so this list is empty.
+
+  /// A read returns the whole log, which starts out empty.
   static func initial(of key: String) -> Value { .list([]) }
 
+  /// A request from a client, or from the operator in the case of `promote`.
   enum Request: ClientRequest {
     case add(String)
     case read, promote
@@ -86,6 +103,7 @@ struct PrimaryBackup: System {
         Usage("promote", [], "promotes the backup to primary"),
       ]
     }
+
     init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("add", 2): self = .add(words[1].text)
@@ -94,6 +112,7 @@ struct PrimaryBackup: System {
       default: return nil
       }
     }
+
     var effect: Operation.Effect {
       switch self {
       case .add: .write
@@ -101,10 +120,12 @@ struct PrimaryBackup: System {
       case .promote: .none
       }
     }
+
     var key: String? { if case .promote = self { nil } else { "log" } }
     var input: Value? { if case .add(let value) = self { .text(value) } else { nil } }
   }
-  /// A write. The number of its operation tells equal values apart.
+
+  /// A log entry. The operation number distinguishes writes of the same value.
   struct Entry: Equatable, Sendable, CustomStringConvertible {
     let value: String
     let call: Int
@@ -113,18 +134,21 @@ struct PrimaryBackup: System {
 }
 
 extension PrimaryBackup {
+  /// A node that acts as either the primary or the backup.
   struct Server: Node {
     typealias Request = PrimaryBackup.Request
     enum Role: String, Sendable { case primary, backup }
+
     enum Message: NamedKinds {
-      /// Entries of the primary's log, the first of them with this index.
+      /// Entries from the primary's log, starting at `index`.
       case replicate([Entry], index: Int, epoch: Int)
-      /// The whole log of a primary, for a backup that may lack some of it.
+      /// The primary's entire log, for a backup that may be missing part of it.
       case log([Entry], epoch: Int, round: Int)
-      /// How many entries of this epoch's log the backup holds, and whether it may be promoted.
+      /// How many entries of this epoch's log the backup holds, and whether it's eligible for promotion.
       case ack(Int, epoch: Int, round: Int, paired: Bool)
-      /// The primary answers only what the backup holds too, and asks whether it still follows.
+      /// Tells the backup that the two are paired, and asks it to confirm that the epoch is still current.
       case check(epoch: Int, round: Int)
+
       fileprivate var epoch: Int {
         switch self {
         case .replicate(_, _, let epoch), .log(_, let epoch, _), .ack(_, let epoch, _, _),
@@ -133,36 +157,53 @@ extension PrimaryBackup {
         }
       }
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case batch, retry }
+
+    /// A node's durable state. The inspector displays these property names.
     struct Disk: Sendable {
       var epoch = 0
       var role = Role.backup
-      /// On a primary: whether it needs the copy of the backup. On a backup: whether it has heard that.
+      /// On the primary, whether synchronous writes wait for the backup. On the backup, whether it has been
+      /// told that they do.
       var isPaired = false
       var log: [Entry] = []
     }
-    /// A request that is answered when the backup holds so many entries, and has answered that round.
-    fileprivate struct Pending: Sendable { let call: CallID, isRead: Bool, count: Int, round: Int }
+
+    /// A client request that is waiting for the backup's acknowledgment.
+    fileprivate struct Pending: Sendable {
+      let call: CallID
+      let isRead: Bool
+      /// How many log entries the backup must acknowledge first.
+      let count: Int
+      /// The round of `check` messages that the backup must acknowledge first.
+      let round: Int
+    }
 
     private let other: NodeID
     fileprivate(set) var settings: PrimaryBackup
     private(set) var disk: Disk
     fileprivate private(set) var pending: [Pending] = []
-    /// What the backup has confirmed in this epoch.
+    /// The number of entries that the backup has acknowledged in this epoch.
     private var held = 0
+    /// The latest round that the backup has acknowledged in this epoch.
     private var heard = 0
+    /// Whether the backup has acknowledged being paired in this epoch.
     private var isConfirmed = false
-    /// How many entries were sent in this epoch.
+    /// The number of entries sent to the backup in this epoch.
     private var sent = 0
+    /// Numbers the `check` messages, so that a read can wait for an acknowledgment that's newer than the
+    /// read.
     private var round = 0
     private var isWaiting = false
     private var isCollecting = false
 
-    init(other: NodeID, settings: PrimaryBackup, disk: Disk) {
-      self.other = other
+    init(other peer: NodeID, settings: PrimaryBackup, disk: Disk) {
+      self.other = peer
       self.settings = settings
       self.disk = disk
     }
+
     private var isPrimary: Bool { disk.role == .primary }
 
     static let fields: [NodeField<Server>] = [
@@ -180,6 +221,7 @@ extension PrimaryBackup {
         $0.isPrimary ? .int($0.disk.log.count - $0.held) : .none
       },
     ]
+
     var badge: Badge { isPrimary ? Badge("PRIM", tone: .strong) : Badge("BACK") }
 
     // MARK: Handlers
@@ -187,6 +229,7 @@ extension PrimaryBackup {
     mutating func start(_ io: inout Effects<Self>) {
       if isPrimary, !disk.log.isEmpty || !disk.isPaired { sendLog(&io) }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .batch:
@@ -204,17 +247,24 @@ extension PrimaryBackup {
         }
       }
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      if case .promote = request, !isPrimary { return takeOver(call, &io) }
+      if case .promote = request, !isPrimary {
+        takeOver(call, &io)
+        return
+      }
       guard isPrimary else {
-        return io.reply(.list([.text("ask"), .node(other)]), to: call, .refused)
+        io.reply(.list([.text("ask"), .node(other)]), to: call, .refused)
+        return
       }
       switch request {
-      case .promote: return io.reply(.text("already primary"), to: call, .refused)
+      case .promote:
+        io.reply(.text("already primary"), to: call, .refused)
+        return
       case .add(let value):
-        let known = disk.log.firstIndex { $0.call == call.number }
-        let index = known ?? disk.log.count
-        if known == nil {
+        let existingIndex = disk.log.firstIndex { $0.call == call.number }
+        let index = existingIndex ?? disk.log.count
+        if existingIndex == nil {
           disk.log.append(Entry(value: value, call: call.number))
           if settings.mode == .sync { copy(from: sent, &io) } else { collect(&io) }
         }
@@ -226,9 +276,8 @@ extension PrimaryBackup {
       answer(&io)
       wait(&io)
     }
-    mutating func receive(
-      _ message: Message, from sender: NodeID, _ io: inout Effects<Self>
-    ) {
+
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       if message.epoch < disk.epoch {
         if isPrimary { sendLog(&io) }
         return
@@ -236,10 +285,15 @@ extension PrimaryBackup {
       if case .log(let entries, let epoch, let round) = message {
         if epoch > disk.epoch { follow(epoch, entries, &io) }
         if entries.count > disk.log.count { disk.log = entries }
-        return confirm(round, &io)
+        confirm(round, &io)
+        return
       }
-      // Without the log of that epoch, nothing else in it makes sense. The answer brings the log.
-      if message.epoch > disk.epoch { return confirm(0, &io) }
+      // Messages from a newer epoch are meaningless without its log. A stale ack prompts the primary to send
+      // it.
+      if message.epoch > disk.epoch {
+        confirm(0, &io)
+        return
+      }
       switch message {
       case .replicate(let entries, let index, _):
         if index <= disk.log.count { disk.log += entries.dropFirst(disk.log.count - index) }
@@ -247,9 +301,10 @@ extension PrimaryBackup {
       case .check(_, let round):
         disk.isPaired = true
         confirm(round, &io)
-      case .ack(let count, _, let round, let paired):
-        (held, heard) = (max(held, count), max(heard, round))
-        isConfirmed = isConfirmed || paired
+      case .ack(let count, _, let round, let isPaired):
+        held = max(held, count)
+        heard = max(heard, round)
+        isConfirmed = isConfirmed || isPaired
         if !disk.isPaired, held == (settings.mode == .sync ? disk.log.count : sent) {
           io.note("pairs with the backup again: it has caught up")
           disk.isPaired = true
@@ -263,7 +318,7 @@ extension PrimaryBackup {
     // MARK: The primary
 
     private var needsBackup: Bool { settings.mode == .sync && disk.isPaired }
-    /// Whether the backup has confirmed everything that it was sent.
+    /// Whether the backup has acknowledged everything, so there's nothing to retry.
     private var isSettled: Bool { held >= sent && isConfirmed && pending.isEmpty }
 
     private mutating func collect(_ io: inout Effects<Self>) {
@@ -271,37 +326,43 @@ extension PrimaryBackup {
       isCollecting = true
       io.setTimer(.batch, after: settings.interval)
     }
+
     private mutating func copy(from index: Int, _ io: inout Effects<Self>) {
       sent = disk.log.count
       if index == sent { return }
       io.send(.replicate(Array(disk.log[index...]), index: index, epoch: disk.epoch), to: other)
       wait(&io)
     }
+
     private mutating func sendLog(_ io: inout Effects<Self>) {
       sent = disk.log.count
       io.send(.log(disk.log, epoch: disk.epoch, round: round), to: other)
       wait(&io)
     }
+
     private mutating func check(_ io: inout Effects<Self>) {
       round += 1
       io.send(.check(epoch: disk.epoch, round: round), to: other)
       wait(&io)
     }
+
     private mutating func wait(_ io: inout Effects<Self>) {
       guard !isWaiting, !isSettled else { return }
       isWaiting = true
       io.setTimer(.retry, after: settings.retry)
     }
-    /// Answers the requests that need no more copies.
+
+    /// Replies to the pending requests that no longer have to wait for the backup.
     private mutating func answer(_ io: inout Effects<Self>) {
-      let isDone = { [held, heard, needsBackup] (item: Pending) in
-        !needsBackup || held >= item.count && heard >= item.round
+      for request in pending where isComplete(request) {
+        let values = disk.log.prefix(request.count).map { Value.text($0.value) }
+        io.reply(request.isRead ? .list(values) : .none, to: request.call)
       }
-      for item in pending where isDone(item) {
-        let values = disk.log.prefix(item.count).map { Value.text($0.value) }
-        io.reply(item.isRead ? .list(values) : .none, to: item.call)
-      }
-      pending.removeAll(where: isDone)
+      pending = pending.filter { !isComplete($0) }
+    }
+
+    private func isComplete(_ request: Pending) -> Bool {
+      !needsBackup || (held >= request.count && heard >= request.round)
     }
 
     // MARK: The backup
@@ -310,8 +371,12 @@ extension PrimaryBackup {
       io.send(
         .ack(disk.log.count, epoch: disk.epoch, round: round, paired: disk.isPaired), to: other)
     }
+
     private mutating func takeOver(_ call: CallID, _ io: inout Effects<Self>) {
-      guard disk.isPaired else { return io.reply(.text("may be missing writes"), to: call, .refused) }
+      guard disk.isPaired else {
+        io.reply(.text("may be missing writes"), to: call, .refused)
+        return
+      }
       disk.epoch += 1
       disk.role = .primary
       disk.isPaired = false
@@ -322,20 +387,23 @@ extension PrimaryBackup {
       io.reply(.none, to: call)
       sendLog(&io)
     }
-    /// Becomes the backup of a later epoch, and takes its log.
+
+    /// Becomes the backup in a later epoch and adopts the new primary's log.
     private mutating func follow(_ epoch: Int, _ entries: [Entry], _ io: inout Effects<Self>) {
-      let lost = disk.log.count { !entries.contains($0) }
-      io.note("becomes \(other)'s backup\(lost > 0 ? " and discards \(lost) of its writes" : "")")
+      let lostCount = disk.log.count { !entries.contains($0) }
+      io.note("becomes \(other)'s backup\(lostCount > 0 ? " and discards \(lostCount) of its writes" : "")")
       disk.epoch = epoch
       disk.role = .backup
       disk.isPaired = false
       disk.log = entries
-      for item in pending {
-        // What the new primary does not hold by now, it will never take.
-        let isKept = !item.isRead && entries.contains { $0.call == item.call.number }
-        io.reply(
-          isKept ? .none : .list([.text("ask"), .node(other)]), to: item.call,
-          isKept ? .ok : .refused)
+      for request in pending {
+        // A write that the new primary doesn't have by now will never be applied.
+        let didSurvive = !request.isRead && entries.contains { $0.call == request.call.number }
+        if didSurvive {
+          io.reply(.none, to: request.call, .ok)
+        } else {
+          io.reply(.list([.text("ask"), .node(other)]), to: request.call, .refused)
+        }
       }
       pending = []
     }

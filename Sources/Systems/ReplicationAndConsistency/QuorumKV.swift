@@ -1,24 +1,25 @@
 import Engine
 
-/// N replicas of each value: a write is ok when W of them have it, and a read returns the newest of R
-/// answers.
+/// A key-value store with N replicas, in which a write waits for W acknowledgments and a read returns the
+/// newest of R responses.
 ///
-/// The first `n` nodes are the replicas. A node beyond them is a far copy: it gets every write, and counts
-/// for none, like a DynamoDB global table in another region. Any node takes requests, and stamps a write with
-/// its clock. The value with the larger stamp stays.
+/// The first `n` nodes are the replicas. Any additional node is a remote copy that receives every write but
+/// never counts toward a quorum, like a DynamoDB global table in another region. Any node can coordinate a
+/// request. It timestamps writes with its own clock, and the highest timestamp wins.
 ///
-/// With `reads quorum`, a read asks the replicas and waits for R of them. If R + W > N, each R of them
-/// include one that has the last write with an ok. With R + W <= N, a read can miss it (the classic mistake
-/// is to take this for strong).
-/// With `reads leader`, a read asks the leader alone, which is the first replica (ConsistentRead of
-/// DynamoDB); with `reads any`, the asked node answers from its own disk. In both modes, an ok needs the
-/// leader too.
+/// With `reads quorum`, a read queries the replicas and waits for R of them. If R + W > N, every read quorum
+/// includes a replica that has the last acknowledged write. Otherwise a read can miss it, and the classic
+/// mistake is to expect strong consistency anyway. With `reads leader`, a read queries only the leader, which
+/// is the first replica (DynamoDB's `ConsistentRead`). With `reads any`, the coordinator responds from its
+/// own disk. In those two modes, a write also needs the leader's acknowledgment.
 ///
-/// A read stores nothing. So while a write is under way, one reader may see it, and a later one may not.
+/// Reads don't write back, so while a write is in progress, one read may see it and a later one may not.
 ///
 /// This is Gifford's weighted voting with one vote per replica. The names N, R and W are Dynamo's (§4.5).
 struct QuorumKV: System {
+  /// Which nodes serve a read.
   enum Reads: String, CaseIterable, Sendable { case quorum, leader, any }
+
   var n = 3
   var w = 2
   var r = 2
@@ -26,6 +27,7 @@ struct QuorumKV: System {
   var retry = Duration.milliseconds(500)
 
   init() {}
+
   static let description = SystemDescription(
     name: "quorum-kv", version: 2, title: "Quorum reads and writes",
     summary: "Writes wait for W of N replicas and reads wait for R. The node far holds one extra copy.",
@@ -40,7 +42,9 @@ struct QuorumKV: System {
       Client(name: "west", near: "n1"), Client(name: "mid", near: "n3"), Client(name: "east", near: "far"),
     ],
     examples: ["read price", "write price 90", "write price 900"])
+
   static let latency = Duration.milliseconds(20)
+
   static let parameters: [Parameter<QuorumKV>] = [
     .count("n", \.n, 1...9, "N: how many nodes count as replicas, starting from the first"),
     .count("w", \.w, 1...9, "W: how many replicas must have a write before it's acknowledged"),
@@ -50,6 +54,7 @@ struct QuorumKV: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a node waits for a reply before resending"),
   ]
+
   static let invariants = [
     Invariant<Server>("no two values share a timestamp") { servers in
       StampedDisk.agree(servers.map(\.disk))
@@ -64,15 +69,19 @@ struct QuorumKV: System {
       }
     },
   ]
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
+
   static let eventualInvariants = [
     Invariant<Server>("all nodes hold the same values") { servers in
       servers.allSatisfy { $0.disk.values == servers.first?.disk.values }
     },
     Invariant<Server>("no request is left waiting") { servers in servers.allSatisfy(\.open.isEmpty) },
   ]
-  /// A clock that is behind gives a later write the smaller stamp.
+
+  /// A slow clock can give a later write a lower timestamp.
   static let survives = FaultKind.usual.filter { $0 != .clock }
+
   var unmetAssumption: String? {
     r + w > n ? nil : "R + W isn't greater than N, so a read quorum can miss the latest write"
   }
@@ -81,26 +90,36 @@ struct QuorumKV: System {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     return Server(id: id, nodes: nodes, settings: self, disk: StampedDisk())
   }
+
   func adjust(_ node: inout Server) { node.settings = self }
+
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    // Values are sent until all nodes have them, so the largest stamp on any disk will win.
+    // Values are resent until every node has them, so the highest timestamp on any disk will win.
     var winners: [StampedValue] = []
-    for replica in replicas { for value in replica.disk?.values ?? [] { winners.merge(value) } }
+    for replica in replicas {
+      for value in replica.disk?.values ?? [] { winners.merge(value) }
+    }
     return .numbers(winners.compactMap(\.call))
   }
 
+  /// A replica or remote copy, which also coordinates the requests that clients send to it.
   struct Server: Node {
     typealias Request = KeyValueRequest
     typealias Message = ReplicaMessage
     enum Timer: String, CaseIterable, NamedKinds { case retry }
-    /// A request that waits for other nodes.
+
+    /// A client operation that is waiting for its quorum.
     fileprivate struct Open: Sendable {
       let call: CallID
       let effect: Operation.Effect
-      /// The value that is written, or the newest that was told.
+      /// The value being written, or the newest value that a read has seen so far.
       var value: StampedValue
-      /// The nodes that have stored the write, or answered the read.
+      /// The nodes that have stored the write or responded to the read.
       var backers: [NodeID] = []
+
+      mutating func back(_ node: NodeID) {
+        if !backers.contains(node) { backers.append(node) }
+      }
     }
 
     let id: NodeID
@@ -108,9 +127,9 @@ struct QuorumKV: System {
     fileprivate(set) var settings: QuorumKV
     private(set) var disk: StampedDisk
     fileprivate private(set) var open: [Open] = []
-    /// The values that each node may not have yet; of this one, none.
+    /// The values that each peer hasn't acknowledged yet, indexed by node.
     private var owed: [[StampedValue]]
-    /// The last write to each key that this node answered with ok.
+    /// The last write to each key that this node acknowledged to a client.
     fileprivate private(set) var acknowledged: [Open] = []
     private var isWaiting = false
 
@@ -121,6 +140,7 @@ struct QuorumKV: System {
       self.disk = disk
       owed = nodes.map { $0 == id ? [] : disk.values }
     }
+
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     private var replicas: ArraySlice<NodeID> { nodes.prefix(settings.n) }
     private var leader: NodeID { nodes[0] }
@@ -134,14 +154,19 @@ struct QuorumKV: System {
       },
       NodeField("open", .int, "its pending requests") { .int($0.open.count) },
     ]
+
     var badge: Badge {
       guard open.isEmpty else { return Badge("WAIT", tone: .waiting) }
-      return Badge(!replicas.contains(id) ? "FAR" : settings.reads != .quorum && id == leader ? "LEAD" : "")
+      guard replicas.contains(id) else { return Badge("FAR") }
+      return Badge(settings.reads != .quorum && id == leader ? "LEAD" : "")
     }
-    private func stamp(of held: StampedValue) -> Value {
-      .list([.time(.microseconds(Int64(held.stamp.number))), .node(held.stamp.node)])
+
+    private func stamp(of entry: StampedValue) -> Value {
+      .list([.time(.microseconds(Int64(entry.stamp.number))), .node(entry.stamp.node)])
     }
+
     mutating func start(_ io: inout Effects<Self>) { sendAgain(&io) }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       isWaiting = false
       proceed(&io)  // the settings may have changed
@@ -153,13 +178,13 @@ struct QuorumKV: System {
       case .write(let key, let value):
         guard disk.takeRequest(call.number) else { return }
         let number = max(Int(io.clock.microseconds), disk.value(of: key).stamp.number + 1)
-        let written = StampedValue(
+        let version = StampedValue(
           key: key, value: value, stamp: Stamp(number: number, node: id), call: call.number)
-        open.append(Open(call: call, effect: .write, value: written, backers: [id]))
-        take(written, &io)
+        open.append(Open(call: call, effect: .write, value: version, backers: [id]))
+        take(version, &io)
         for peer in peers {
-          owed[peer.index].merge(written)
-          io.send(.store(written), to: peer)
+          owed[peer.index].merge(version)
+          io.send(.store(version), to: peer)
         }
       case .read(let key):
         guard !open.contains(where: { $0.call.number == call.number }) else { return }
@@ -172,6 +197,7 @@ struct QuorumKV: System {
       proceed(&io)
       wait(&io)
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .query(let key, let number): io.send(.response(disk.value(of: key), op: number), to: sender)
@@ -181,14 +207,14 @@ struct QuorumKV: System {
         io.send(.stored(value), to: sender)
       case .stored(let value):
         owed[sender.index].remove(confirmed: value)
-        for place in open.indices where open[place].effect == .write && open[place].value.key == value.key {
-          if open[place].value.stamp <= value.stamp { open[place].back(sender) }
+        for index in open.indices where open[index].effect == .write && open[index].value.key == value.key {
+          if open[index].value.stamp <= value.stamp { open[index].back(sender) }
         }
       }
       proceed(&io)
     }
 
-    // MARK: How many are enough
+    // MARK: Quorums
 
     /// The nodes whose values a read may return.
     private var asked: [NodeID] {
@@ -198,59 +224,62 @@ struct QuorumKV: System {
       case .any: [id]
       }
     }
+
     private func isDone(_ request: Open) -> Bool {
-      let backers = request.backers.count { replicas.contains($0) }
+      let votes = request.backers.count { replicas.contains($0) }
       if request.effect == .write {
-        let isOrdered = settings.reads == .quorum || request.backers.contains(leader)
-        return isOrdered && backers >= min(settings.w, replicas.count)
+        let satisfiesLeader = settings.reads == .quorum || request.backers.contains(leader)
+        return satisfiesLeader && votes >= min(settings.w, replicas.count)
       }
-      return settings.reads == .quorum
-        ? backers >= min(settings.r, replicas.count) : asked.allSatisfy(request.backers.contains)
+      if settings.reads == .quorum { return votes >= min(settings.r, replicas.count) }
+      return asked.allSatisfy(request.backers.contains)
     }
+
     private mutating func proceed(_ io: inout Effects<Self>) {
-      let done = open.filter(isDone)
-      if done.isEmpty { return }
-      open.removeAll { request in done.contains { $0.call == request.call } }
-      for request in done {
+      let completed = open.filter(isDone)
+      if completed.isEmpty { return }
+      open.removeAll { request in completed.contains { $0.call == request.call } }
+      for request in completed {
         if request.effect == .write {
           acknowledged.removeAll { $0.value.key == request.value.key }
           acknowledged.append(request)
         }
-        let answer = request.effect == .read ? request.value.value.map(Value.text) : nil
-        io.reply(answer ?? .none, to: request.call)
-      }
-    }
-    private mutating func hear(_ value: StampedValue, for number: Int, from node: NodeID) {
-      for place in open.indices where open[place].call.number == number && open[place].effect == .read {
-        if open[place].value.stamp < value.stamp { open[place].value = value }
-        open[place].back(node)
+        let output = request.effect == .read ? request.value.value.map(Value.text) : nil
+        io.reply(output ?? .none, to: request.call)
       }
     }
 
-    // MARK: Copies
+    private mutating func hear(_ value: StampedValue, for number: Int, from node: NodeID) {
+      for index in open.indices where open[index].call.number == number && open[index].effect == .read {
+        if open[index].value.stamp < value.stamp { open[index].value = value }
+        open[index].back(node)
+      }
+    }
+
+    // MARK: Replication
 
     private mutating func take(_ value: StampedValue, _ io: inout Effects<Self>) {
-      let before = disk.value(of: value.key)
+      let previous = disk.value(of: value.key)
       guard disk.merge(value) else { return }
-      io.note("stores \(value)\(before.value == nil ? "" : ", replacing the older \(before)")")
+      io.note("stores \(value)\(previous.value == nil ? "" : ", replacing the older \(previous)")")
     }
-    /// Sends again what has no answer yet, because the network may have lost it or its answer.
+
+    /// Resends every unacknowledged message, in case the network lost it or its response.
     private mutating func sendAgain(_ io: inout Effects<Self>) {
       for request in open where request.effect == .read {
-        let silent = asked.filter { $0 != id && !request.backers.contains($0) }
-        io.broadcast(.query(key: request.value.key, op: request.call.number), to: silent)
+        let unresponsive = asked.filter { $0 != id && !request.backers.contains($0) }
+        io.broadcast(.query(key: request.value.key, op: request.call.number), to: unresponsive)
       }
-      for peer in peers { for value in owed[peer.index] { io.send(.store(value), to: peer) } }
+      for peer in peers {
+        for value in owed[peer.index] { io.send(.store(value), to: peer) }
+      }
       wait(&io)
     }
+
     private mutating func wait(_ io: inout Effects<Self>) {
       guard !isWaiting, !open.isEmpty || owed.contains(where: { !$0.isEmpty }) else { return }
       isWaiting = true
       io.setTimer(.retry, after: settings.retry)
     }
   }
-}
-
-extension QuorumKV.Server.Open {
-  fileprivate mutating func back(_ node: NodeID) { if !backers.contains(node) { backers.append(node) } }
 }

@@ -1,28 +1,32 @@
 import Engine
 
-/// Three replicas of one value: with `mode majority`, clients see them as one copy; with `mode local`, each
-/// replica answers at once.
+/// A register with three replicas, which is either linearizable (`mode majority`) or always available (`mode
+/// local`).
 ///
-/// With `mode majority`, a replica that gets a request first asks the others what they hold, and goes on with
-/// the largest stamp that a majority tells. A write takes the next larger stamp. Then the replica stores the
-/// value at a majority, also for a read, and answers. A replica that reaches no majority answers nobody. With
-/// `write_back off`, a read is answered without storing. This is the classic bug: a later read can return an
-/// older value.
-/// With `mode local`, a replica answers from its own disk, and sends its writes to the others afterwards. The
-/// value with the larger stamp stays, so a write that was told ok can be lost.
+/// With `mode majority`, a request has two phases. The replica first queries a majority for the value with
+/// the highest timestamp, and a write picks the next higher timestamp. It then stores the value on a
+/// majority, even for a read, and responds. A replica that can't reach a majority never responds. With
+/// `write_back off`, reads skip the second phase. This is the classic bug: a later read can return an older
+/// value.
 ///
-/// A stamp is a number, one more than any that the writing replica knows of, and then the name of that
-/// replica. Both modes have the same stamps, so the mode can change during a run.
+/// With `mode local`, a replica responds from its own disk and replicates its writes afterward. The highest
+/// timestamp wins, so an acknowledged write can be lost.
 ///
-/// `majority` is the algorithm of Attiya, Bar-Noy & Dolev, which has a single writer. The first round of a
-/// write, which lets every node write, is from Lynch & Shvartsman.
+/// A timestamp is a counter, one higher than any the writing replica has seen, with the replica's ID as a
+/// tiebreaker. Both modes use the same timestamps, so the mode can change during a run.
+///
+/// `majority` is the single-writer algorithm of Attiya, Bar-Noy & Dolev. The query phase for writes, which
+/// allows multiple writers, is from Lynch & Shvartsman.
 struct Register3: System {
+  /// Whether a request involves a majority of the replicas, or only the one that received it.
   enum Mode: String, CaseIterable, Sendable { case majority, local }
+
   var mode = Mode.majority
   var writeBack = true
   var retry = Duration.milliseconds(500)
 
   init() {}
+
   static let description = SystemDescription(
     name: "register-3", version: 2, title: "Replicated register",
     summary: "n1, n2 and n3 replicate one value. Requests go through a majority or are served locally.",
@@ -39,7 +43,9 @@ struct Register3: System {
       Client(name: "west", near: "n1"), Client(name: "mid", near: "n2"), Client(name: "east", near: "n3"),
     ],
     examples: ["read phone", "write phone safe", "write phone stolen"], firstVoter: 0)
+
   static let latency = Duration.milliseconds(20)
+
   static let parameters: [Parameter<Register3>] = [
     .choice("mode", \.mode, "who serves a request: a majority of replicas, or each replica alone"),
     .flag("write_back", \.writeBack, "whether a read writes its value back to a majority before returning"),
@@ -47,64 +53,80 @@ struct Register3: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a replica waits for a reply before resending"),
   ]
+
   static let metrics = [
     Metric<Register3>(
       "unanswered", .int,
       "requests that timed out at the client even though the replica was up"
     ) { run in
-      let open = run.replicas.flatMap { $0.process?.open ?? [] }
-      return .int(open.count { run.operation($0.call.number).status == .timeout })
+      let operations = run.replicas.flatMap { $0.process?.open ?? [] }
+      return .int(operations.count { run.operation($0.call.number).status == .timeout })
     }
   ]
+
   static let invariants = [
     Invariant<Server>("no two values share a timestamp") { servers in
       StampedDisk.agree(servers.map(\.disk))
     },
-    // Without `write_back`, this holds all the same: only the answers of reads show the mistake.
+    // This holds even without `write_back`, a bug that only shows in what reads return.
     Invariant<Server>("a write that a majority acknowledged is on the disks of a majority") { servers in
       servers.allSatisfy { server in
-        // The disk of a crashed replica may hold the write too.
-        let unseen = server.nodes.count - servers.count
+        // A crashed replica may have the write on its disk too.
+        let crashedCount = server.nodes.count - servers.count
         return server.acknowledged.allSatisfy { write in
-          servers.count { $0.disk.value(of: write.key).stamp >= write.stamp } + unseen >= server.majority
+          servers.count { $0.disk.value(of: write.key).stamp >= write.stamp } + crashedCount
+            >= server.majority
         }
       }
     },
   ]
-  /// What clients may rely on with `mode majority`. With `mode local`, a partition breaks each of these.
+
+  /// These hold with `mode majority`. With `mode local`, a partition can violate all three.
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads, .linearizable]
+
   static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same values") { servers in
       servers.allSatisfy { $0.disk.values == servers.first?.disk.values }
     },
     Invariant<Server>("no request is left waiting") { servers in servers.allSatisfy(\.open.isEmpty) },
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
+
   func adjust(_ node: inout Server) { node.settings = self }
+
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    // Values are sent until all replicas have them, so the largest stamp on any replica will win.
+    // Values are resent until every replica has them, so the highest timestamp on any disk will win.
     var winners: [StampedValue] = []
-    for replica in replicas { for version in replica.disk?.values ?? [] { winners.merge(version) } }
+    for replica in replicas {
+      for version in replica.disk?.values ?? [] { winners.merge(version) }
+    }
     return .numbers(winners.compactMap(\.call))
   }
 
+  /// One replica, which also coordinates the requests that clients send to it.
   struct Server: Node {
     typealias Request = KeyValueRequest
     typealias Message = ReplicaMessage
     enum Timer: String, CaseIterable, NamedKinds { case retry }
     typealias Disk = StampedDisk
-    /// A request that waits for a majority, in the first round or in the second.
+
+    /// A client operation that is waiting for a majority, in either the query phase or the store phase.
     fileprivate struct Open: Sendable {
       let call: CallID
       let request: KeyValueRequest
-      /// In the first round, the newest version that was told; in the second, the one that is stored.
+      /// In the query phase, the newest version seen so far. In the store phase, the version being stored.
       var version: StampedValue
       var isStoring = false
-      /// The replicas that have answered in this round, this one included.
+      /// The replicas that have responded in this phase, including this one.
       var backers: [NodeID]
+
+      mutating func back(_ node: NodeID) {
+        if !backers.contains(node) { backers.append(node) }
+      }
     }
 
     let id: NodeID
@@ -112,7 +134,7 @@ struct Register3: System {
     fileprivate(set) var settings: Register3
     private(set) var disk: Disk
     fileprivate private(set) var open: [Open] = []
-    /// The versions that each node may not have yet; of this one, none.
+    /// The versions that each peer hasn't acknowledged yet, indexed by node.
     private var owed: [[StampedValue]]
     /// The last write to each key that this replica acknowledged after a majority had stored it.
     fileprivate private(set) var acknowledged: [StampedValue] = []
@@ -125,6 +147,7 @@ struct Register3: System {
       self.disk = disk
       owed = nodes.map { $0 == id ? [] : disk.values }
     }
+
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     fileprivate var majority: Int { nodes.count / 2 + 1 }
 
@@ -137,8 +160,10 @@ struct Register3: System {
       },
       NodeField("open", .int, "its pending requests") { .int($0.open.count) },
     ]
+
     var badge: Badge { open.isEmpty ? Badge() : Badge("WAIT", tone: .waiting) }
     mutating func start(_ io: inout Effects<Self>) { sendAgain(&io) }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       isWaiting = false
       if settings.mode == .local { answerOpen(&io) }
@@ -147,20 +172,24 @@ struct Register3: System {
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       if request.effect == .write, !disk.takeRequest(call.number) { return }
-      if settings.mode == .local { return answerAlone(request, call, &io) }
+      if settings.mode == .local {
+        answerAlone(request, call, &io)
+        return
+      }
       guard let key = request.key, !open.contains(where: { $0.call.number == call.number }) else { return }
       open.append(Open(call: call, request: request, version: disk.value(of: key), backers: [id]))
       io.broadcast(.query(key: key, op: call.number), to: peers)
       proceed(&io)
       wait(&io)
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .query(let key, let number): io.send(.response(disk.value(of: key), op: number), to: sender)
       case .response(let version, let number):
-        for place in open.indices where open[place].call.number == number && !open[place].isStoring {
-          if open[place].version.stamp < version.stamp { open[place].version = version }
-          open[place].back(sender)
+        for index in open.indices where open[index].call.number == number && !open[index].isStoring {
+          if open[index].version.stamp < version.stamp { open[index].version = version }
+          open[index].back(sender)
         }
         proceed(&io)
       case .store(let version):
@@ -168,45 +197,47 @@ struct Register3: System {
         io.send(.stored(version), to: sender)
       case .stored(let version):
         owed[sender.index].remove(confirmed: version)
-        for place in open.indices where open[place].isStoring && open[place].version.key == version.key {
-          if open[place].version.stamp <= version.stamp { open[place].back(sender) }
+        for index in open.indices where open[index].isStoring && open[index].version.key == version.key {
+          if open[index].version.stamp <= version.stamp { open[index].back(sender) }
         }
         proceed(&io)
       }
     }
 
-    // MARK: By majority
+    // MARK: Majority mode
 
-    /// Goes on with each request whose round a majority has answered.
+    /// Moves every operation that has reached a majority to the next phase, or completes it.
     private mutating func proceed(_ io: inout Effects<Self>) {
       let majority = majority
-      for place in open.indices where !open[place].isStoring && open[place].backers.count >= majority {
-        beginStoring(place, &io)
+      for index in open.indices where !open[index].isStoring && open[index].backers.count >= majority {
+        beginStoring(index, &io)
       }
-      let done = open.filter { $0.isStoring && $0.backers.count >= majority }
-      if done.isEmpty { return }
+      let completed = open.filter { $0.isStoring && $0.backers.count >= majority }
+      if completed.isEmpty { return }
       open.removeAll { $0.isStoring && $0.backers.count >= majority }
-      for request in done {
-        if request.request.effect == .write { acknowledged.merge(request.version) }
-        answer(request.request, request.version, request.call, &io)
+      for operation in completed {
+        if operation.request.effect == .write { acknowledged.merge(operation.version) }
+        answer(operation.request, operation.version, operation.call, &io)
       }
     }
-    private mutating func beginStoring(_ place: Int, _ io: inout Effects<Self>) {
-      let request = open[place]
-      var version = request.version
-      if case .write(let key, let value) = request.request {
-        version = next(key, value, request.call, after: version)
+
+    private mutating func beginStoring(_ index: Int, _ io: inout Effects<Self>) {
+      let operation = open[index]
+      var version = operation.version
+      if case .write(let key, let value) = operation.request {
+        version = next(key, value, operation.call, after: version)
       }
-      open[place].version = version
-      open[place].isStoring = true
-      // What nobody has written is the same everywhere.
-      let isEverywhere = version.stamp.number == 0
-      if isEverywhere || request.request.effect == .read && !settings.writeBack { return }
-      open[place].backers = [id]
+      open[index].version = version
+      open[index].isStoring = true
+      // A key that was never written needs no write-back.
+      let isUnwritten = version.stamp.number == 0
+      let skipsWriteBack = operation.request.effect == .read && !settings.writeBack
+      if isUnwritten || skipsWriteBack { return }
+      open[index].backers = [id]
       store(version, &io)
     }
 
-    // MARK: Alone
+    // MARK: Local mode
 
     private mutating func answerAlone(
       _ request: KeyValueRequest, _ call: CallID, _ io: inout Effects<Self>
@@ -219,39 +250,44 @@ struct Register3: System {
         answer(request, version, call, &io)
       }
     }
-    /// Answers the requests that came before the mode was changed.
+
+    /// Completes the operations that were pending when the mode switched to `local`.
     private mutating func answerOpen(_ io: inout Effects<Self>) {
-      let requests = open
+      let operations = open
       open = []
-      for request in requests {
-        if request.isStoring {
-          answer(request.request, request.version, request.call, &io)
+      for operation in operations {
+        if operation.isStoring {
+          answer(operation.request, operation.version, operation.call, &io)
         } else {
-          answerAlone(request.request, request.call, &io)
+          answerAlone(operation.request, operation.call, &io)
         }
       }
     }
 
-    // MARK: Both
+    // MARK: Both modes
 
-    /// A new version, larger than `last` and than what this replica holds, so that no stamp is used twice.
+    /// Returns a version newer than both `last` and this replica's own, so that no timestamp is used twice.
     private func next(
       _ key: String, _ value: String, _ call: CallID, after last: StampedValue
     ) -> StampedValue {
       let number = max(last.stamp.number, disk.value(of: key).stamp.number) + 1
       return StampedValue(key: key, value: value, stamp: Stamp(number: number, node: id), call: call.number)
     }
+
     private func answer(
       _ request: KeyValueRequest, _ version: StampedValue, _ call: CallID, _ io: inout Effects<Self>
     ) {
-      io.reply(request.effect == .read ? version.value.map(Value.text) ?? .none : .none, to: call)
+      let output = request.effect == .read ? version.value.map(Value.text) : nil
+      io.reply(output ?? .none, to: call)
     }
+
     private mutating func take(_ version: StampedValue, _ io: inout Effects<Self>) {
-      let before = disk.value(of: version.key)
+      let previous = disk.value(of: version.key)
       guard disk.merge(version) else { return }
-      let reason = before.value == nil ? "" : ", which has a higher timestamp than \(before)"
+      let reason = previous.value == nil ? "" : ", which has a higher timestamp than \(previous)"
       io.note("stores \(version)\(reason)")
     }
+
     private mutating func store(_ version: StampedValue, _ io: inout Effects<Self>) {
       take(version, &io)
       for peer in peers {
@@ -260,23 +296,23 @@ struct Register3: System {
       }
       wait(&io)
     }
-    /// Sends again what has no answer yet, because the network may have lost it or its answer.
+
+    /// Resends every unacknowledged message, in case the network lost it or its response.
     private mutating func sendAgain(_ io: inout Effects<Self>) {
-      for request in open where !request.isStoring {
-        let silent = peers.filter { !request.backers.contains($0) }
-        io.broadcast(.query(key: request.version.key, op: request.call.number), to: silent)
+      for operation in open where !operation.isStoring {
+        let unresponsive = peers.filter { !operation.backers.contains($0) }
+        io.broadcast(.query(key: operation.version.key, op: operation.call.number), to: unresponsive)
       }
-      for peer in peers { for version in owed[peer.index] { io.send(.store(version), to: peer) } }
+      for peer in peers {
+        for version in owed[peer.index] { io.send(.store(version), to: peer) }
+      }
       wait(&io)
     }
+
     private mutating func wait(_ io: inout Effects<Self>) {
       guard !isWaiting, !open.isEmpty || owed.contains(where: { !$0.isEmpty }) else { return }
       isWaiting = true
       io.setTimer(.retry, after: settings.retry)
     }
   }
-}
-
-extension Register3.Server.Open {
-  fileprivate mutating func back(_ node: NodeID) { if !backers.contains(node) { backers.append(node) } }
 }

@@ -1,26 +1,29 @@
 import Engine
 
-/// A seat is sold to one passenger only, though several servers sell it.
+/// Several servers sell seats on the same flight, and no seat may be sold twice.
 ///
-/// The first node keeps the list of sales. A server asks it whether the seat is free, shows this to the
-/// passenger, who takes `think` to press the button, and then claims the seat.
-/// With `mode compare_and_set`, a claim is granted only if the seat is free at that moment.
-/// With `mode check_then_write`, every claim is granted, because the server has asked before. This is the
-/// classic bug: somebody else may have claimed the seat in the meantime.
-/// With `mode per_region`, each server keeps a list of its own. It grants a claim as with `compare_and_set`,
-/// but by its own list, and sends that list to the others every `exchange`.
+/// The first node keeps the sales record. A server asks it whether a seat is free, waits `think` for the
+/// passenger to press the button, and then claims the seat.
+/// - With `mode compare_and_set`, a claim is granted only if the seat is still free.
+/// - With `mode check_then_write`, every claim is granted, since the server has already checked. This is the
+///   classic bug: someone else may have claimed the seat in the meantime.
+/// - With `mode per_region`, each server does a compare-and-set on its own record, and sends that record to
+///   the others every `exchange`.
 struct SeatBooking: System {
+  /// When a claim is granted, and whose sales record decides.
   enum Mode: String, CaseIterable, Sendable {
     case checkThenWrite = "check_then_write"
     case compareAndSet = "compare_and_set"
     case perRegion = "per_region"
   }
+
   var mode = Mode.compareAndSet
   var think = Duration.milliseconds(20)
   var retry = Duration.milliseconds(300)
   var exchange = Duration.seconds(1)
 
   init() {}
+
   static let description = SystemDescription(
     name: "seat-booking", version: 2, title: "Seat booking across regions",
     summary: "paris and boston sell seats on the same flight, and dublin records which ones are sold.",
@@ -32,7 +35,9 @@ struct SeatBooking: System {
     shape: .tree, nodes: ["dublin", "paris", "boston"],
     clients: [Client(name: "ana", near: "paris"), Client(name: "ben", near: "boston")],
     examples: ["book 12A", "book 12B", "book 12C", "cancel 12A"])
+
   static let latency = Duration.milliseconds(20)
+
   static let parameters: [Parameter<Self>] = [
     .choice("mode", \.mode, "when a claim is granted, and which node's records decide"),
     .time(
@@ -45,20 +50,25 @@ struct SeatBooking: System {
       "exchange", \.exchange, .milliseconds(10)...(.seconds(60)),
       "in per_region mode: how often a server sends its sales to the others"),
   ]
+
   static let metrics = [
     Metric<Self>("oversold", .int, "seats sold to more than one passenger", god: true) { run in
       .int(oversold(run.replicas.compactMap(\.disk)).count)
     }
   ]
+
   static let invariants = [
     Invariant<Server>("no seat is sold to two passengers") { servers in
       oversold(servers.map(\.disk)).isEmpty
     }
   ]
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked]
+
   static let eventualInvariants = [
     Invariant<Server>("every passenger gets a response") { servers in servers.allSatisfy(\.open.isEmpty) }
   ]
+
   static let keepsOnlyLastWrite = false
   static let hasOrderedReads = false
 
@@ -66,39 +76,46 @@ struct SeatBooking: System {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
+
   func adjust(_ node: inout Server) { node.settings = self }
+
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     .numbers(replicas.flatMap { $0.disk?.sales.map(\.number) ?? [] })
   }
 
-  /// A passenger's request for a seat. In a list of sales, it has been granted.
+  /// A passenger's claim to a seat. Once granted, it's added to the sales record.
   struct Claim: Hashable, Sendable, CustomStringConvertible {
     let seat: String
-    /// The number of the passenger's operation. All attempts share it, so asking again is no second claim.
+    /// The number of the passenger's operation. Retries reuse it, which makes claims idempotent.
     let number: Int
     var description: String { seat }
   }
-  /// The seats that belong to more than one passenger by all these lists together.
-  private static func oversold(_ lists: [Server.Disk]) -> [String] {
-    var all = Server.Disk()
-    for list in lists { all.merge(list) }
+
+  /// Returns the seats that are sold to more than one passenger once these records are merged.
+  private static func oversold(_ records: [Server.Disk]) -> [String] {
+    var combined = Server.Disk()
+    for record in records { combined.merge(record) }
     var seats: Set<String> = []
-    var oversold: [String] = []
-    for seat in all.sold.map(\.seat) where !seats.insert(seat).inserted && !oversold.contains(seat) {
-      oversold.append(seat)
+    var duplicates: [String] = []
+    for seat in combined.sold.map(\.seat) {
+      let isDuplicate = !seats.insert(seat).inserted
+      if isDuplicate, !duplicates.contains(seat) { duplicates.append(seat) }
     }
-    return oversold
+    return duplicates
   }
 
+  /// A passenger's request.
   enum Request: ClientRequest {
     case book(seat: String)
     case cancel(seat: String)
+
     static var usages: [Usage] {
       [
         Usage("book", ["KEY"], "books the seat if it's free"),
         Usage("cancel", ["KEY"], "cancels the booking"),
       ]
     }
+
     init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("book", 2): self = .book(seat: words[1].text)
@@ -106,36 +123,44 @@ struct SeatBooking: System {
       default: return nil
       }
     }
+
     var effect: Operation.Effect { if case .book = self { .write } else { .none } }
+
     var key: String? {
       switch self {
       case .book(let seat), .cancel(let seat): seat
       }
     }
+
     var input: Value? { nil }
   }
 
+  /// A node that serves passengers, keeps a sales record, or both.
   struct Server: Node {
     typealias Request = SeatBooking.Request
+
     enum Message: NamedKinds {
       /// Asks whether the seat is free.
       case check(Claim)
       case claim(Claim), refund(Claim)
       case free(Claim), taken(Claim), granted(Claim)
-      /// The whole list of the sender.
+      /// The sender's entire sales record.
       case list(sales: [Claim], cancelled: [Int])
     }
+
     enum Timer: Hashable, NamedKinds {
       /// The passenger presses the button.
       case press(Claim)
-      /// An answer is missing.
+      /// A response is overdue.
       case retry(Claim)
       case exchange
     }
+
+    /// A node's sales record.
     struct Disk: Sendable, Readable {
-      /// Every claim that was granted.
+      /// Every claim that was granted, including those canceled since.
       fileprivate(set) var sales: [Claim] = []
-      /// The numbers of the claims that were given back, and of the requests to do so.
+      /// The operation numbers of canceled claims, and of the cancellations themselves.
       fileprivate(set) var cancelled: Set<Int> = []
       var sold: [Claim] { sales.filter { !cancelled.contains($0.number) } }
       var fields: [Field] { [Field(name: "sold", value: .list(sold.map { .text($0.seat) }))] }
@@ -145,13 +170,15 @@ struct SeatBooking: System {
         cancelled.formUnion(other.cancelled)
       }
     }
-    /// A request that has no answer yet.
+
+    /// A passenger's request that is still in progress.
     fileprivate struct Open: Sendable {
       let call: CallID
       let claim: Claim
       var step: Step
     }
-    /// What the server asks next for a passenger.
+
+    /// The next message that the server sends on a passenger's behalf.
     fileprivate enum Step { case check, claim, cancel }
 
     let id: NodeID
@@ -167,7 +194,8 @@ struct SeatBooking: System {
       self.settings = settings
       self.disk = disk
     }
-    /// The node whose list decides.
+
+    /// The node whose sales record decides.
     private var keeper: NodeID { settings.mode == .perRegion ? id : nodes[0] }
 
     static let fields: [NodeField<Server>] = [
@@ -179,15 +207,17 @@ struct SeatBooking: System {
       },
       NodeField("open", .int, "passengers still waiting for a reply") { .int($0.open.count) },
     ]
+
     var badge: Badge {
-      let isOversold = !SeatBooking.oversold([disk]).isEmpty
-      return Badge(tone: isOversold ? .bad : open.isEmpty ? .plain : .waiting)
+      guard SeatBooking.oversold([disk]).isEmpty else { return Badge(tone: .bad) }
+      return Badge(tone: open.isEmpty ? .plain : .waiting)
     }
+
     mutating func start(_ io: inout Effects<Self>) {
       if settings.mode == .perRegion, !disk.sales.isEmpty { io.setTimer(.exchange, after: settings.exchange) }
     }
 
-    // MARK: For a passenger
+    // MARK: Serving passengers
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       let (seat, step): (String, Step) =
@@ -200,6 +230,7 @@ struct SeatBooking: System {
       open.append(Open(call: call, claim: claim, step: step))
       ask(claim, &io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .press(let claim), .retry(let claim): ask(claim, &io)
@@ -210,23 +241,29 @@ struct SeatBooking: System {
         io.setTimer(.exchange, after: settings.exchange)
       }
     }
-    /// Asks the keeper of the list, or this node itself if it is the keeper.
+
+    /// Sends the request's next step to the authority, or handles it locally if this node is the authority.
     private mutating func ask(_ claim: Claim, _ io: inout Effects<Self>) {
       guard let request = open.first(where: { $0.claim == claim }) else { return }
       io.setTimer(.retry(claim), after: settings.retry)
-      let question: Message =
+      let message: Message =
         switch request.step {
         case .check: .check(claim)
         case .claim: .claim(claim)
         case .cancel: .refund(claim)
         }
-      if keeper == id { hear(answer(question, &io), &io) } else { io.send(question, to: keeper) }
+      if keeper == id {
+        hear(answer(message, &io), &io)
+      } else {
+        io.send(message, to: keeper)
+      }
     }
-    private mutating func hear(_ answer: Message, _ io: inout Effects<Self>) {
-      switch answer {
+
+    private mutating func hear(_ response: Message, _ io: inout Effects<Self>) {
+      switch response {
       case .free(let claim):
-        guard let place = open.firstIndex(where: { $0.claim == claim && $0.step == .check }) else { return }
-        open[place].step = .claim
+        guard let index = open.firstIndex(where: { $0.claim == claim && $0.step == .check }) else { return }
+        open[index].step = .claim
         saw = "\(claim) free"
         io.cancel(.retry(claim))
         io.setTimer(.press(claim), after: settings.think)
@@ -235,32 +272,34 @@ struct SeatBooking: System {
       default: break
       }
     }
+
     private mutating func end(_ claim: Claim, _ status: Operation.Status, _ io: inout Effects<Self>) {
-      guard let place = open.firstIndex(where: { $0.claim == claim }) else { return }
-      let request = open.remove(at: place)
+      guard let index = open.firstIndex(where: { $0.claim == claim }) else { return }
+      let request = open.remove(at: index)
       saw = "\(claim) \(request.step == .cancel ? "free" : "sold")"
       io.cancel(.press(claim))
       io.cancel(.retry(claim))
       io.reply(.none, to: request.call, status)
     }
 
-    // MARK: With the list
+    // MARK: Recording sales
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .check, .claim, .refund: io.send(answer(message, &io), to: sender)
       case .free, .taken, .granted: hear(message, &io)
-      case .list(let sales, let cancelled):
-        let before = SeatBooking.oversold([disk])
-        disk.merge(Disk(sales: sales, cancelled: Set(cancelled)))
-        for seat in SeatBooking.oversold([disk]) where !before.contains(seat) {
+      case .list(let sales, let canceledNumbers):
+        let alreadyOversold = SeatBooking.oversold([disk])
+        disk.merge(Disk(sales: sales, cancelled: Set(canceledNumbers)))
+        for seat in SeatBooking.oversold([disk]) where !alreadyOversold.contains(seat) {
           io.note("learns from \(sender) that \(seat) is double-booked")
         }
       }
     }
-    /// The answer to `check`, `claim` or `refund`, by the list of this node.
-    private mutating func answer(_ question: Message, _ io: inout Effects<Self>) -> Message {
-      switch question {
+
+    /// Applies a `check`, `claim` or `refund` to this node's sales record, and returns the response.
+    private mutating func answer(_ message: Message, _ io: inout Effects<Self>) -> Message {
+      switch message {
       case .check(let claim):
         if disk.sales.contains(claim) { return .granted(claim) }
         return isFree(claim.seat) ? .free(claim) : .taken(claim)
@@ -272,15 +311,16 @@ struct SeatBooking: System {
         if settings.mode == .perRegion { io.setTimer(.exchange, after: settings.exchange) }
         return .granted(claim)
       case .refund(let claim):
-        // A copy of the request must not take the seat from its next passenger.
+        // A duplicate cancellation must not take the seat away from its next passenger.
         if !disk.cancelled.contains(claim.number) {
-          let given = disk.sold.filter { $0.seat == claim.seat }.map(\.number)
-          disk.cancelled.formUnion(given + [claim.number])
+          let refundedClaims = disk.sold.filter { $0.seat == claim.seat }.map(\.number)
+          disk.cancelled.formUnion(refundedClaims + [claim.number])
         }
         return .granted(claim)
-      default: return question
+      default: return message
       }
     }
+
     private func isFree(_ seat: String) -> Bool { !disk.sold.contains { $0.seat == seat } }
   }
 }

@@ -1,20 +1,29 @@
 import Engine
 
-/// Loyal generals all do the same, and obey a loyal commander, though one general is a traitor.
+/// The Byzantine generals problem: despite a traitor, all loyal generals must act alike, and must obey a
+/// loyal commander.
 ///
-/// There is a battle every second. The first node is the commander, and sends an order to the others, its
-/// lieutenants. Each of them reports to the other lieutenants what it has heard, and then does what most have
-/// said. Silence counts as retreat. This is the algorithm OM(1), which needs four generals. With three (the
-/// classic mistake), a traitor wins under every rule for a `tie`.
-/// With `signed on`, a word counts only with the commander's signature. A lieutenant who has exactly one such
-/// order obeys it, and any other one retreats. This is SM(1), for which three generals are enough.
-/// Both algorithms assume that every message arrives in its round, so they survive few faults of the network.
+/// There's a battle every second. The first node is the commander, which sends an order to the others, its
+/// lieutenants. Each lieutenant relays that order to the other lieutenants and then follows the majority,
+/// counting a missing message as retreat. This is algorithm OM(1), which needs four generals. With three (the
+/// classic mistake), a traitor can defeat every `tie` rule.
+///
+/// With `signed on`, an order only counts if it carries the commander's signature. A lieutenant that has
+/// exactly one such order obeys it, and otherwise retreats. This is SM(1), which needs only three generals.
+///
+/// Both algorithms assume that every message arrives within its round, so they tolerate few network faults.
 struct ByzantineGenerals: System {
   enum Order: String, CaseIterable, Sendable { case attack, retreat }
+
+  /// Which generals are traitors.
   enum Traitor: String, CaseIterable, Sendable { case nobody, commander, bob, both }
+
+  /// What a lieutenant does when there's no majority. `obey` follows the order it got from the commander.
   enum Tie: String, CaseIterable, Sendable { case retreat, attack, obey }
+
   /// What a traitor tells one lieutenant.
   enum Tale: String, CaseIterable, Sendable { case attack, retreat, nothing, random }
+
   var generals = 4
   var traitor = Traitor.bob
   var toAnn = Tale.random
@@ -25,13 +34,16 @@ struct ByzantineGenerals: System {
   var isSigned = false
 
   init() {}
+
   static let description = SystemDescription(
     name: "generals", version: 3, title: "Byzantine generals",
     summary: "A commander and the lieutenants must all attack or all retreat, but one of them is a traitor.",
     sources: ["Lamport, Shostak & Pease, The Byzantine Generals Problem, ACM TOPLAS 4(3), 1982"],
     leftOut: "the extra rounds needed for more traitors, and the math behind signatures",
     shape: .ring, nodes: ["commander", "ann", "bob", "cal"])
+
   static let latency = Duration.milliseconds(200)
+
   static let parameters: [Parameter<Self>] = [
     .choice("traitor", \.traitor, "who lies: nobody, commander, bob, or both of them"),
     .choice("to_ann", \.toAnn, "what a traitor tells ann"),
@@ -42,11 +54,13 @@ struct ByzantineGenerals: System {
     .flag("signed", \.isSigned, "whether orders must carry the commander's signature"),
     .nodes("generals", \.generals, 3...4, "how many generals there are, including the commander"),
   ]
+
   static let metrics = [
     Metric<Self>("betrayed", .bool, "whether one loyal general attacks while another retreats", god: true) {
       .bool(!agree($0.replicas.compactMap(\.process)))
     }
   ]
+
   static let invariants = [
     Invariant<General>("all loyal lieutenants agree") { agree($0.filter { !$0.isCommander }) },  // IC1
     Invariant<General>("loyal lieutenants obey a loyal commander") { generals in  // IC2
@@ -54,13 +68,16 @@ struct ByzantineGenerals: System {
       return generals.allSatisfy { agree([commander, $0]) }
     },
   ]
+
   static let progressProperties = [
     ProgressProperty<General>("a general decides", atLeastEvery: .seconds(2)) {
       $0.reduce(0) { $0 + $1.decisions }
     }
   ]
+
   static let survives = [FaultKind.duplicate]
   static let settling = Duration.seconds(2)
+
   var unmetAssumption: String? {
     generals > 3 || isSigned || traitor == .nobody
       ? nil : "without signatures, tolerating one traitor takes four generals"
@@ -69,13 +86,17 @@ struct ByzantineGenerals: System {
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> General {
     General(id, nodes, self)
   }
+
   func adjust(_ node: inout General) { node.settings = self }
 
+  /// Returns false if one general attacks while another retreats in the same battle.
   private static func agree(_ generals: [General]) -> Bool {
-    !generals.contains { one in
-      one.decision == .attack && generals.contains { $0.battle == one.battle && $0.decision == .retreat }
+    !generals.contains { general in
+      general.decision == .attack
+        && generals.contains { $0.battle == general.battle && $0.decision == .retreat }
     }
   }
+
   private func isLoyal(_ id: NodeID) -> Bool {
     switch traitor {
     case .nobody: true
@@ -84,9 +105,16 @@ struct ByzantineGenerals: System {
     case .both: id.index != 0 && id.index != 2
     }
   }
-  /// What a traitor tells this lieutenant; nil for nothing.
+
+  /// Returns the order that a traitor sends to this lieutenant, or nil if it stays silent.
   private func tale(for id: NodeID, _ random: inout Random) -> Order? {
-    switch id.index == 1 ? toAnn : id.index == 2 ? toBob : toCal {
+    let strategy =
+      switch id.index {
+      case 1: toAnn
+      case 2: toBob
+      default: toCal
+      }
+    return switch strategy {
     case .attack: .attack
     case .retreat: .retreat
     case .nothing: nil
@@ -94,37 +122,41 @@ struct ByzantineGenerals: System {
     }
   }
 
-  /// What somebody says that the commander has ordered.
+  /// What the sender claims that the commander ordered.
   struct Claim: Sendable, CustomStringConvertible {
     let battle: Int64
     let order: Order
-    /// The order for which the enclosed signature was made. Only the commander's key makes one.
+    /// The order that the attached signature is valid for. Signing requires the commander's key.
     let signature: Order?
     var isGenuine: Bool { signature == order }
     var description: String { order.rawValue }
   }
 
+  /// The commander or a lieutenant.
   struct General: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
       case order(Claim), report(Claim)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case begin, report, decide }
 
     private let id: NodeID
     private let nodes: [NodeID]
     fileprivate var settings: ByzantineGenerals
-    /// The settings when this battle began, so that nobody changes sides in the middle of one.
+    /// The settings at the start of this battle, so that no general switches sides midway.
     private var rules: ByzantineGenerals
     fileprivate private(set) var battle: Int64 = 0
-    /// What each general has told this one, by its index.
+    /// The claim received from each general in this battle, indexed by node.
     private var claims: [Claim?]
-    /// Nil for a traitor, of whom nothing is demanded.
+    /// Nil until the general has decided, and always nil for a traitor, whose decision doesn't matter.
     fileprivate private(set) var decision: Order?
     fileprivate private(set) var decisions = 0
     private var caught: NodeID?
-    /// What it has told the lieutenants in this battle, if that was a lie, and in the earlier ones.
+    /// What this general told each lieutenant in this battle, or nil if it didn't lie.
     private var trick: [Order?]?
+    /// The distinct lies that it has told in completed battles.
     private var tricks: Set<[Order?]> = []
     private static let round = Duration.milliseconds(350)
 
@@ -135,6 +167,7 @@ struct ByzantineGenerals: System {
       rules = settings
       claims = nodes.map { _ in nil }
     }
+
     fileprivate var isCommander: Bool { id.index == 0 }
     private var isLoyal: Bool { (battle == 0 ? settings : rules).isLoyal(id) }
     private var others: [NodeID] { nodes.filter { $0 != id } }
@@ -154,7 +187,9 @@ struct ByzantineGenerals: System {
         .int($0.tricks.count)
       },
     ]
+
     var badge: Badge { isLoyal ? Badge() : Badge("LIAR", tone: .bad) }
+
     private func letter(from general: NodeID) -> String {
       guard let claim = claims[general.index] else { return "?" }
       if rules.isSigned, !claim.isGenuine { return "X" }
@@ -164,27 +199,35 @@ struct ByzantineGenerals: System {
     mutating func start(_ io: inout Effects<Self>) {
       awaitBattle(after: (io.monotonic.microseconds + 900_000) / 1_000_000, &io)
     }
-    /// A battle begins a little after the full second, so that each full second shows how one has ended.
+
+    /// Starts a battle 100 ms after the given second, so that every whole second shows a finished battle.
     private func awaitBattle(after second: Int64, _ io: inout Effects<Self>) {
       io.setTimer(.begin, after: Instant(microseconds: second * 1_000_000 + 100_000) - io.monotonic)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .begin:
-        (battle, rules) = (io.monotonic.microseconds / 1_000_000 + 1, settings)
+        battle = io.monotonic.microseconds / 1_000_000 + 1
+        rules = settings
         decision = nil
         caught = nil
         trick = nil
         claims = nodes.map { _ in nil }
-        if isCommander { tell(rules.order, &io) } else { io.setTimer(.report, after: Self.round) }
+        if isCommander {
+          tell(rules.order, &io)
+        } else {
+          io.setTimer(.report, after: Self.round)
+        }
         io.setTimer(.decide, after: Self.round * 2)
         awaitBattle(after: battle, &io)
       case .report:
-        let byDefault: Order? = rules.isSigned ? nil : .retreat
-        tell(claims[0]?.order ?? byDefault, &io)  // OM(1), step 2
+        let defaultOrder: Order? = rules.isSigned ? nil : .retreat
+        tell(claims[0]?.order ?? defaultOrder, &io)  // OM(1), step 2
       case .decide: decide(&io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .order(let claim), .report(let claim):
@@ -192,30 +235,40 @@ struct ByzantineGenerals: System {
       }
     }
 
-    /// Tells the other lieutenants the truth, or as a traitor what the dials say.
+    /// Sends `truth` to the other lieutenants. A traitor sends whatever the settings specify instead.
     private mutating func tell(_ truth: Order?, _ io: inout Effects<Self>) {
       // Traitors share their keys.
       let hasKey = isCommander || (!isLoyal && rules.traitor == .both)
-      var told: [Order?] = []
+      var sentOrders: [Order?] = []
       for lieutenant in others where lieutenant.index > 0 {
-        let word = isLoyal ? truth : rules.tale(for: lieutenant, &io.random)
-        told.append(word)
-        guard let word else { continue }
-        let claim = Claim(battle: battle, order: word, signature: hasKey ? word : claims[0]?.signature)
+        let order = isLoyal ? truth : rules.tale(for: lieutenant, &io.random)
+        sentOrders.append(order)
+        guard let order else { continue }
+        let claim = Claim(battle: battle, order: order, signature: hasKey ? order : claims[0]?.signature)
         io.send(isCommander ? .order(claim) : .report(claim), to: lieutenant)
       }
-      // A commander may order what it likes. It lies when it does not tell all the same.
-      let isLie = isCommander ? Set(told).count > 1 : told.contains { $0 != truth }
-      if isLie { trick = told }
+      // A commander is free to give any order, so it only lies by giving conflicting ones.
+      let isLie = isCommander ? Set(sentOrders).count > 1 : sentOrders.contains { $0 != truth }
+      if isLie { trick = sentOrders }
     }
+
     private mutating func decide(_ io: inout Effects<Self>) {
-      if let trick { tricks.insert(trick) }
+      if let lie = trick { tricks.insert(lie) }
       guard isLoyal else { return }
-      let order = isCommander ? rules.order : rules.isSigned ? checkSignatures() : majority
-      (decision, decisions) = (order, decisions + 1)
-      if let caught { io.note("knows from the signatures that \(caught) is a traitor") }
+      let order =
+        if isCommander {
+          rules.order
+        } else if rules.isSigned {
+          checkSignatures()
+        } else {
+          majority
+        }
+      decision = order
+      decisions += 1
+      if let traitor = caught { io.note("knows from the signatures that \(traitor) is a traitor") }
       io.note("decides to \(order.rawValue)")
     }
+
     private var majority: Order {
       let attacks = claims.count { $0?.order == .attack }
       let retreats = others.count - attacks
@@ -226,7 +279,8 @@ struct ByzantineGenerals: System {
       case .obey: return claims[0]?.order ?? .retreat
       }
     }
-    /// Notes who has lied, and returns what to do.
+
+    /// Records any traitor that the signatures expose, and returns the order to follow.
     private mutating func checkSignatures() -> Order {
       let orders = Set(claims.compactMap { $0 }.filter(\.isGenuine).map(\.order))
       caught = orders.count > 1 ? nodes[0] : nodes.first { claims[$0.index]?.isGenuine == false }

@@ -1,16 +1,22 @@
 import Engine
 
-/// Sensors of two generations watch a factory's ovens, and a siren sounds when one of the ovens burns.
+/// Two generations of sensors monitor a factory's ovens, and a siren sounds when an oven catches fire.
 ///
-/// The last node is the cloud, the one before it the gateway, and all others are sensors. A sensor of version
-/// 1 writes its temperature as four hexadecimal digits, and one of version 2 as `temp=200`. The gateway keeps
-/// each reading on its disk until the cloud has stored it. The cloud answers a hot reading with an alarm.
-/// With `rule edge`, the gateway does not wait for that.
-/// The classic mistakes: a gateway that `reads` one version while both are in use, one that is not `tolerant`
-/// of new fields, a field that changes its unit (`fahrenheit`), `resend off`, and `rule cloud`.
+/// The last node is the cloud, the one before it is the gateway, and the rest are sensors. A version 1 sensor
+/// encodes its temperature as four hex digits, and a version 2 sensor as `temp=200`. The gateway buffers each
+/// reading on disk until the cloud has stored it. The cloud responds to a hot reading with an alarm. With
+/// `rule edge`, the gateway sounds the siren without waiting for that.
+///
+/// The classic mistakes are a gateway that `reads` only one version while both are in use, a gateway that
+/// isn't `tolerant` of new fields, a field that changes its unit (`fahrenheit`), `resend off`, and `rule
+/// cloud`.
 struct FactoryFloor: System {
+  /// The frame formats that the gateway can parse.
   enum Formats: String, CaseIterable, Sendable { case v1, v2, both }
+
+  /// Where the alarm rule is evaluated.
   enum Rule: String, CaseIterable, Sendable { case cloud, edge }
+
   var reads = Formats.both
   var isTolerant = true
   var sendsBattery = true
@@ -21,6 +27,7 @@ struct FactoryFloor: System {
   var fireAt = Duration.seconds(10)
 
   init() {}
+
   static let description = SystemDescription(
     name: "factory", version: 3, title: "IoT sensors and edge computing",
     summary: "Old and new sensors report to the cloud through a gateway. The first oven will catch fire.",
@@ -30,7 +37,9 @@ struct FactoryFloor: System {
     ],
     leftOut: "wireless links, alerts for silent sensors, and putting out the fire",
     shape: .tiers, nodes: ["s1", "s2", "s3", "gateway", "cloud"], examples: ["upgrade"])
+
   static let latency = Duration.milliseconds(60)
+
   static let parameters: [Parameter<Self>] = [
     .choice("reads", \.reads, "which formats the gateway can read"),
     .flag("tolerant", \.isTolerant, "whether the gateway skips unknown fields"),
@@ -41,17 +50,19 @@ struct FactoryFloor: System {
     .flag("resend", \.resends, "whether the gateway keeps readings until the cloud acknowledges them"),
     .time("fire_at", \.fireAt, .zero...(.seconds(3_600)), "when the first oven catches fire; 0s for never"),
   ]
+
   static let metrics: [Metric<Self>] = [
     Metric("siren", .bool, "whether the siren is on") { .bool($0.gateway?.sirenSince != nil) },
     Metric("alarm_delay", .time, "how long the oven burned without the siren", god: true) { run in
-      guard let fire = run.system.fire else { return .time(.zero) }
+      guard let fireStart = run.system.fire else { return .time(.zero) }
       let end: Instant = run.gateway?.sirenSince ?? run.now
-      return .time(max(.zero, end - fire))
+      return .time(max(.zero, end - fireStart))
     },
     Metric("installing", .int, "how many sensors are silent because of an upgrade") { run in
       .int(run.replicas.count { $0.process?.isInstalling == true })
     },
   ]
+
   static let invariants = [
     Invariant<Device>("the gateway can read every frame") { $0.allSatisfy { $0.disk.rejected == 0 } },
     Invariant<Device>("the siren never sounds a false alarm") { devices in
@@ -62,6 +73,7 @@ struct FactoryFloor: System {
       return devices.allSatisfy { $0.disk.missing <= gateway.disk.dropped }
     },
   ]
+
   static let eventualInvariants = [
     Invariant<Device>("five readings of a fire set off the siren") { devices in
       (hotFrames(devices) ?? 0) < 5 || devices.contains { $0.disk.sirenSince != nil }
@@ -75,20 +87,25 @@ struct FactoryFloor: System {
     if case .restart(let disk) = power { return Device(id, nodes, self, disk) }
     return Device(id, nodes, self, Device.Disk())
   }
+
   func adjust(_ node: inout Device) { node.settings = self }
 
   private var fire: Instant? { fireAt == .zero ? nil : Instant.zero + fireAt }
-  /// How often the first sensor has measured a fire; nil while it is down.
+
+  /// Returns how many readings the first sensor has taken during a fire, or nil if it's down.
   private static func hotFrames(_ devices: [Device]) -> Int? {
     devices.first { $0.id.index == 0 }?.disk.hotFrames
   }
 
+  /// Returns the frame that a sensor of the given version sends for a temperature.
   func encode(celsius: Int, version: Int) -> String {
+    // Adding 0x10000 and dropping the leading 1 pads the number to four digits.
     if version == 1 { return String(String(0x10000 + celsius, radix: 16, uppercase: true).dropFirst()) }
     let degrees = sendsFahrenheit ? celsius * 9 / 5 + 32 : celsius
     return "temp=\(degrees)" + (sendsBattery ? ",bat=9" : "")
   }
-  /// The temperature in a frame; nil if the gateway rejects the frame.
+
+  /// Returns the temperature in a frame, or nil if the gateway can't parse it.
   func decode(_ frame: String) -> Int? {
     if reads != .v2, frame.count == 4, let degrees = Int(frame, radix: 16) { return degrees }
     guard reads != .v1 else { return nil }
@@ -110,17 +127,21 @@ extension Simulation<FactoryFloor> {
 }
 
 extension FactoryFloor {
+  /// A request to install version 2 on a sensor.
   struct Upgrade: ClientRequest {
     static var usages: [Usage] {
       [Usage("upgrade", [], "installs version 2 on a sensor, taking it offline for 1 s")]
     }
+
     init?(words: [Word]) { if words.map(\.text) != ["upgrade"] { return nil } }
     var effect: Operation.Effect { .none }
     var key: String? { nil }
     var input: Value? { nil }
   }
+
+  /// A temperature that the gateway has parsed.
   struct Reading: Sendable, CustomStringConvertible {
-    /// The gateway numbers its readings from 1, so that the cloud can tell repeats and gaps.
+    /// A sequence number, starting at 1, that lets the cloud detect duplicates and gaps.
     let number: Int
     let oven: Int
     let degrees: Int
@@ -128,24 +149,35 @@ extension FactoryFloor {
     var description: String { String(degrees) }
   }
 
+  /// A sensor, the gateway or the cloud, depending on its position in the list of nodes.
   struct Device: Node {
     enum Role { case sensor, gateway, cloud }
+
     enum Message: NamedKinds {
       case frame(String), upload([Reading]), ack(through: Int), alarm
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case measure, installed }
+
+    /// A device's durable state. The inspector displays these property names.
     struct Disk: Sendable {
-      /// Of a sensor.
+      // Sensor state.
       var version = 1
+      /// How many of the sensor's readings were taken during a fire.
       var hotFrames = 0
-      /// Of the gateway.
+
+      // Gateway state.
+      /// The buffer of readings that the cloud hasn't acknowledged yet.
       var kept: [Reading] = []
+      /// How many frames couldn't be parsed.
       var rejected = 0
+      /// How many readings were evicted from a full buffer.
       var dropped = 0
       var sirenSince: Instant?
-      /// Of the gateway and the cloud: the number of the newest reading.
+
+      /// On the gateway and in the cloud, the sequence number of the newest reading.
       var newest = 0
-      /// Of the cloud.
+      /// In the cloud, how many readings will never arrive.
       var missing = 0
     }
 
@@ -157,6 +189,7 @@ extension FactoryFloor {
     fileprivate private(set) var isInstalling = false
     private var frame: String?
     private var isBurning = false
+    /// Each oven's latest temperature, or nil before its first reading.
     private var ovens: [Int?]
     private static let largestUpload = 50
 
@@ -165,9 +198,15 @@ extension FactoryFloor {
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      role = id == nodes.last ? .cloud : id.index == nodes.count - 2 ? .gateway : .sensor
+      role =
+        switch id.index {
+        case nodes.count - 1: .cloud
+        case nodes.count - 2: .gateway
+        default: .sensor
+        }
       ovens = nodes.dropLast(2).map { _ in nil }
     }
+
     static let fields: [NodeField<Device>] = [
       NodeField("sends", .text, "on a sensor: its last frame") { $0.frame.map(Value.text) ?? .none },
       NodeField("ovens", .text, "on the gateway and cloud: each oven's latest temperature") {
@@ -184,25 +223,31 @@ extension FactoryFloor {
       },
       NodeField("version", .int, "on a sensor: its format") { $0.number($0.disk.version, of: .sensor) },
     ]
+
     var badge: Badge {
-      let isAlarming = isBurning || disk.sirenSince != nil
-      return Badge(badgeText, tone: isAlarming ? .bad : isInstalling ? .waiting : .plain)
+      if isBurning || disk.sirenSince != nil { return Badge(badgeText, tone: .bad) }
+      return Badge(badgeText, tone: isInstalling ? .waiting : .plain)
     }
+
     private func number(_ value: Int, of owner: Role) -> Value { role == owner ? .int(value) : .none }
     private var ovenTexts: [String] { ovens.map { $0?.description ?? "?" } }
+
     private var badgeText: String {
       switch role {
-      case .sensor: isInstalling ? "BUSY" : isBurning ? "FIRE" : "v\(disk.version)"
+      case .sensor where isInstalling: "BUSY"
+      case .sensor where isBurning: "FIRE"
+      case .sensor: "v\(disk.version)"
       case .gateway: disk.sirenSince == nil ? settings.reads.rawValue : "SIREN"
       case .cloud: ""
       }
     }
 
-    // MARK: A sensor
+    // MARK: Sensors
 
     mutating func start(_ io: inout Effects<Self>) {
       if role == .sensor { io.setTimer(.measure, after: .milliseconds(100 + id.index % 3 * 100)) }
     }
+
     mutating func serve(_ request: Upgrade, call: CallID, _ io: inout Effects<Self>) {
       io.reply(.none, to: call, role == .sensor ? .ok : .refused)
       guard role == .sensor, disk.version == 1, !isInstalling else { return }
@@ -210,6 +255,7 @@ extension FactoryFloor {
       frame = nil
       io.setTimer(.installed, after: .seconds(1))
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .installed:
@@ -221,9 +267,13 @@ extension FactoryFloor {
         if !isInstalling { measure(&io) }
       }
     }
+
     private mutating func measure(_ io: inout Effects<Self>) {
-      let now = io.monotonic
-      isBurning = id.index == 0 && settings.fire.map { now >= $0 } == true
+      if id.index == 0, let fireStart = settings.fire {
+        isBurning = io.monotonic >= fireStart
+      } else {
+        isBurning = false
+      }
       if isBurning { disk.hotFrames += 1 }
       let text = settings.encode(celsius: isBurning ? 450 : 200, version: disk.version)
       frame = text
@@ -240,10 +290,12 @@ extension FactoryFloor {
       case .alarm: soundSiren(&io)
       }
     }
+
     private mutating func read(_ frame: String, from sensor: NodeID, _ io: inout Effects<Self>) {
       guard let degrees = settings.decode(frame) else {
         disk.rejected += 1
-        return io.note("can't parse \(frame) from \(sensor)")
+        io.note("can't parse \(frame) from \(sensor)")
+        return
       }
       disk.newest += 1
       let reading = Reading(number: disk.newest, oven: sensor.index, degrees: degrees)
@@ -256,17 +308,19 @@ extension FactoryFloor {
       io.send(.upload(Array(disk.kept.prefix(Self.largestUpload))), to: nodes[nodes.count - 1])
       if !settings.resends { disk.kept = [] }
     }
+
     private mutating func store(_ readings: [Reading], from gateway: NodeID, _ io: inout Effects<Self>) {
-      let new = readings.filter { $0.number > disk.newest }
-      for reading in new {
-        // An upload begins with the oldest reading that the gateway has, so nobody sends a gap again.
+      let newReadings = readings.filter { $0.number > disk.newest }
+      for reading in newReadings {
+        // Every upload starts at the gateway's oldest reading, so a gap will never be filled.
         disk.missing += reading.number - disk.newest - 1
         disk.newest = reading.number
         ovens[reading.oven] = reading.degrees
       }
-      if new.contains(where: \.isHot) { io.send(.alarm, to: gateway) }
+      if newReadings.contains(where: \.isHot) { io.send(.alarm, to: gateway) }
       io.send(.ack(through: disk.newest), to: gateway)
     }
+
     private mutating func soundSiren(_ io: inout Effects<Self>) {
       guard disk.sirenSince == nil else { return }
       disk.sirenSince = io.monotonic

@@ -1,23 +1,27 @@
 import Engine
 
-/// Whoever carries a message can read it, change it and repeat it, and each of these needs its own defence.
+/// A channel through an attacker who can read, modify and replay messages. Each attack needs its own defense.
 ///
-/// The first node sends orders to the last one, the bank. The nodes between them pass each order on, and keep
-/// a copy of the latest. On request they change that copy and send it. They never use the keys.
-/// Each level of `protection` adds one defence. `encrypted` hides the amount with a stream cipher. `mac` adds
-/// a message authentication code. With `numbered`, the bank pays only if the order has a higher number than
-/// all that it has paid. The classic mistakes are a MAC that leaves out the number (`mac_seq off`), and a
-/// bank that forgets the number in a crash (`persist off`).
+/// The first node sends payment orders to the last one, the bank. The nodes in between forward each order and
+/// keep a copy of the latest, which they can modify and resend on request. They never use the keys.
 ///
-/// The attacker is Dolev & Yao's, but can also flip bits. Sequence numbers follow §3.4.3 of RFC 4303, with a
-/// window of one.
+/// Each level of `protection` adds one defense. `encrypted` hides the amount with a stream cipher, and `mac`
+/// adds a message authentication code. With `numbered`, the bank only pays an order whose sequence number is
+/// higher than any it has paid. The classic mistakes are a MAC that doesn't cover the sequence number
+/// (`mac_seq off`) and a bank that forgets it in a crash (`persist off`).
+///
+/// The attacker follows the Dolev-Yao model, but can also flip bits. Sequence numbers follow §3.4.3 of RFC
+/// 4303, with a window of one.
 struct SecureChannel: System {
+  /// How orders are protected. Each level includes the ones before it.
   enum Protection: String, CaseIterable, Sendable { case plain, encrypted, mac, numbered }
+
   var protection = Protection.numbered
   var macCoversNumber = true
   var persist = true
 
   init() {}
+
   static let description = SystemDescription(
     name: "secure-channel", version: 2, title: "Secure channels",
     summary: "ana sends payment orders to her bank through eve, who can read, modify and replay them.",
@@ -28,12 +32,15 @@ struct SecureChannel: System {
     ],
     leftOut: "key exchange, receipts, and strong cryptography (the cipher and MAC are toys)",
     shape: .row, nodes: ["ana", "eve", "bank"], examples: ["pay 100", "flip 128", "renumber", "send"])
+
   static let latency = Duration.milliseconds(100)
+
   static let parameters: [Parameter<Self>] = [
     .choice("protection", \.protection, "how orders are protected; each level includes those before it"),
     .flag("mac_seq", \.macCoversNumber, "whether the MAC also covers the sequence number"),
     .flag("persist", \.persist, "whether the bank stores the highest sequence number on disk"),
   ]
+
   static let metrics: [Metric<Self>] = [
     Metric("altered", .int, "payments whose amount was tampered with", god: true) {
       .int($0.replicas.last?.disk?.altered ?? 0)
@@ -42,12 +49,15 @@ struct SecureChannel: System {
       .int($0.replicas.last?.disk?.repeated ?? 0)
     },
   ]
+
   static let invariants: [Invariant<Party>] = [
     Invariant("an eavesdropper can't read any amount") { $0.allSatisfy { $0.copy?.isEncrypted ?? true } },
     Invariant("the bank pays only amounts that were ordered") { $0.allSatisfy { $0.disk.altered == 0 } },
     Invariant("the bank never pays an order twice") { $0.allSatisfy { $0.disk.repeated == 0 } },
   ]
+
   static let survives = FaultKind.allCases.filter { $0 == .corrupt || FaultKind.usual.contains($0) }
+
   static let damage: Damage<Party>? = { content, random in
     guard case .message(.order(var order)) = content else { return content }
     order.bits ^= UInt8(1) << random.below(8)
@@ -55,51 +65,67 @@ struct SecureChannel: System {
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Party.Disk>) -> Party {
-    let role: Party.Role = id == nodes.last ? .bank : id == nodes.first ? .customer : .attacker
+    let role: Party.Role =
+      switch id {
+      case nodes.last: .bank
+      case nodes.first: .customer
+      default: .attacker
+      }
     guard case .restart(let disk) = power else { return Party(role, self, Party.Disk()) }
     return Party(role, self, disk)
   }
+
   func adjust(_ node: inout Party) { node.settings = self }
 }
 
 extension SecureChannel {
-  /// An order as it travels on the line.
+  /// A payment order as it appears on the wire.
   struct Order: Sendable, Readable {
+    /// The amount, which may be encrypted.
     var bits: UInt8
     var number: Int
-    /// Makes the key stream differ from order to order; nil if the amount is not encrypted.
+    /// Gives each order a different key stream. Nil if the amount isn't encrypted.
     var nonce: UInt64?
     var mac: UInt64?
-    /// What the customer meant. It serves to check the promises, and no node decides by it.
+    /// What the customer actually ordered. Only the invariants and metrics depend on it, never the protocol.
     let intent: (number: Int, amount: UInt8)
 
     var isEncrypted: Bool { nonce != nil }
+
     var fields: [Field] {
-      let open = [Field(name: "bits", value: binary(bits)), Field(name: "seq", value: .int(number))]
-      guard let mac else { return open }
-      return open + [Field(name: "mac", value: .text(String(mac >> 48, radix: 16)))]
+      let basicFields = [Field(name: "bits", value: binary(bits)), Field(name: "seq", value: .int(number))]
+      guard let mac else { return basicFields }
+      return basicFields + [Field(name: "mac", value: .text(String(mac >> 48, radix: 16)))]
     }
   }
 
   private static let cipherKey: UInt64 = 0x5EC2_E701
   private static let macKey: UInt64 = 0x5EC2_E702
+
   private static func hash(_ words: [UInt64], key: UInt64) -> UInt64 {
     words.reduce(key) { state, word in
       var mixer = SplitMix64(state: state ^ word)
       return mixer.next()
     }
   }
+
+  /// Formats a byte as eight binary digits.
   private static func binary(_ bits: UInt8) -> Value {
     .text(String(String(Int(bits) + 256, radix: 2).dropFirst()))
   }
+
   private var hasMAC: Bool { protection == .mac || protection == .numbered }
+
   private func keyStream(for order: Order) -> UInt8 {
     order.nonce.map { UInt8(truncatingIfNeeded: Self.hash([$0], key: Self.cipherKey)) } ?? 0
   }
+
   private func mac(of order: Order) -> UInt64 {
     let number = macCoversNumber ? UInt64(order.number) : 0
     return Self.hash([order.nonce ?? 0, UInt64(order.bits), number], key: Self.macKey)
   }
+
+  /// Builds an order with the configured protection.
   func seal(_ amount: UInt8, number: Int, nonce: UInt64) -> Order {
     var order = Order(bits: amount, number: number, intent: (number, amount))
     if protection != .plain { order.nonce = nonce }
@@ -107,14 +133,17 @@ extension SecureChannel {
     if hasMAC { order.mac = mac(of: order) }  // Encrypt-then-MAC
     return order
   }
-  /// The amount; nil if the MAC does not fit.
+
+  /// Verifies and decrypts an order. Returns its amount, or nil if the MAC is invalid.
   func open(_ order: Order) -> UInt8? {
     if hasMAC, order.mac != mac(of: order) { return nil }
     return order.bits ^ keyStream(for: order)
   }
 
+  /// An action by the customer (`pay`) or by the attacker (all others).
   enum Request: ClientRequest {
     case pay(UInt8), flip(UInt8), renumber, send
+
     static var usages: [Usage] {
       [
         Usage("pay", ["VALUE"], "the customer orders a payment of up to 255"),
@@ -123,6 +152,7 @@ extension SecureChannel {
         Usage("send", [], "the attacker sends her copy to the bank"),
       ]
     }
+
     init?(words: [Word]) {
       let byte = words.last.flatMap { UInt8($0.text) }
       switch (words.first?.text, words.count, byte) {
@@ -133,27 +163,39 @@ extension SecureChannel {
       default: return nil
       }
     }
+
     var effect: Operation.Effect { .none }
     var key: String? { nil }
     var input: Value? { nil }
   }
 
+  /// The customer, an attacker or the bank.
   struct Party: Node {
     typealias Request = SecureChannel.Request
     enum Role { case customer, attacker, bank }
+
+    /// What the bank concluded about an order.
     private enum Verdict: String { case ok, forged, replayed }
+
     enum Message: NamedKinds {
       case order(Order)
     }
+
     enum Timer: Hashable, NamedKinds {}
+
+    /// A party's durable state.
     struct Disk: Sendable, Readable {
-      /// The highest number that the customer has used, or that the bank has paid.
+      /// The highest sequence number that the customer has used or the bank has paid.
       var number = 0
+      /// The last eight amounts that the bank paid.
       var paid: [Value] = []
-      /// For the promises only: which orders were paid, and how many payments were wrong.
+      /// The original sequence numbers of the paid orders, used only to count replays.
       var settled: Set<Int> = []
+      /// The number of payments whose amount was tampered with.
       var altered = 0
+      /// The number of payments for orders that had already been paid.
       var repeated = 0
+
       var fields: [Field] {
         [Field(name: "seq", value: .int(number)), Field(name: "paid", value: .list(paid))]
       }
@@ -162,8 +204,9 @@ extension SecureChannel {
     private let role: Role
     fileprivate var settings: SecureChannel
     private(set) var disk: Disk
+    /// The attacker's copy of the latest order.
     fileprivate private(set) var copy: Order?
-    /// The same as `Disk.number`, in memory.
+    /// The in-memory counterpart of `Disk.number`.
     private var number: Int
     private var amount: UInt8?
     private var verdict: Verdict?
@@ -174,12 +217,14 @@ extension SecureChannel {
       self.disk = disk
       number = disk.number
     }
+
     static let fields: [NodeField<Party>] = [
       NodeField("bits", .text, "the latest amount in binary, as this node sees it") {
         ($0.copy?.bits ?? $0.amount).map(SecureChannel.binary) ?? .none
       },
       NodeField("amount", .int, "on the customer: the latest amount") { node in
-        node.role == .customer ? node.amount.map { Value.int(Int($0)) } ?? .none : .none
+        guard node.role == .customer, let amount = node.amount else { return .none }
+        return .int(Int(amount))
       },
       NodeField(
         "reads", .text, "on the attacker: the amount in her copy, or ??? if it is encrypted"
@@ -196,6 +241,7 @@ extension SecureChannel {
         "verdict", .symbol(["ok", "forged", "replayed"]), "on the bank: its verdict on the latest order"
       ) { node in node.verdict.map { .text($0.rawValue) } ?? .none },
     ]
+
     var badge: Badge {
       Badge(role == .attacker ? "YOU" : "", tone: disk.altered + disk.repeated > 0 ? .bad : .plain)
     }
@@ -209,37 +255,48 @@ extension SecureChannel {
         pass(settings.seal(amount, number: number, nonce: io.random.next()), &io)
       case (.attacker, .flip(let bit)): copy?.bits ^= bit
       case (.attacker, .renumber): copy?.number += 1
-      case (.attacker, .send): if let copy { pass(copy, &io) }
-      default: return io.reply(.none, to: call, .refused)
+      case (.attacker, .send): if let order = copy { pass(order, &io) }
+      default:
+        io.reply(.none, to: call, .refused)
+        return
       }
       io.reply(role == .attacker && copy == nil ? .text("no copy yet") : .none, to: call)
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       guard case .order(let order) = message else { return }
-      if role == .bank { return judge(order, &io) }
+      if role == .bank {
+        judge(order, &io)
+        return
+      }
       copy = order
       pass(order, &io)
     }
+
     private func pass(_ order: Order, _ io: inout Effects<Self>) {
       io.send(.order(order), to: NodeID(io.id.index + 1))
     }
+
     private mutating func judge(_ order: Order, _ io: inout Effects<Self>) {
       guard let amount = settings.open(order) else {
         verdict = .forged
-        return io.note("rejects the order: its MAC is invalid")
+        io.note("rejects the order: its MAC is invalid")
+        return
       }
       if settings.protection == .numbered, order.number <= number {
         verdict = .replayed
-        return io.note("rejects order \(order.number) as a replay: it has already paid order \(number)")
+        io.note("rejects order \(order.number) as a replay: it has already paid order \(number)")
+        return
       }
       self.amount = amount
       verdict = .ok
-      // Only now, or a forged number could lock the customer out.
-      number = max(number, order.number)  // RFC 4303, 3.4.3
+      // Advance only after verifying the MAC, or a forged number could lock the customer out.
+      number = max(number, order.number)  // RFC 4303, §3.4.3
       disk.number = settings.persist ? number : 0
       disk.paid = Array(disk.paid.suffix(7)) + [.int(Int(amount))]
       if amount != order.intent.amount { disk.altered += 1 }
-      if !disk.settled.insert(order.intent.number).inserted { disk.repeated += 1 }
+      let isReplay = !disk.settled.insert(order.intent.number).inserted
+      if isReplay { disk.repeated += 1 }
       io.note("pays \(amount)")
     }
   }

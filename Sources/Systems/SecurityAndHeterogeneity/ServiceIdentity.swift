@@ -1,22 +1,29 @@
 import Engine
 
-/// A service must know who calls it, for whom and for what, or one broken service gives away all data.
+/// Authorization between services. Unless each one checks who is calling, for whom and for what, a single
+/// compromised service exposes all the data.
 ///
-/// For a user's home page, the gateway asks recs, and recs asks profile which movies the user has seen. For
-/// the account page, the gateway asks profile, and profile asks billing for the user's card. An intruder in
-/// recs can send any question, and adds the latest token of that user which has passed through recs.
-/// Each level of `check` adds one test. With `nothing`, a service answers everybody. With `caller`, it
-/// answers only the services that need it, but profile still fetches a card for recs (the confused deputy).
-/// With `token`, a question needs a token for its user that has not expired. With `scoped`, a token is good
-/// only for the data of the page that the user has opened.
+/// To build a user's home page, the gateway calls recs, which asks profile for the movies that the user has
+/// watched. For the account page, the gateway calls profile, which asks billing for the user's card. An
+/// intruder in recs can send any query, and attaches that user's latest token that passed through recs.
+///
+/// Each level of `check` adds one test:
+/// - `nothing`: a service responds to anyone.
+/// - `caller`: it only responds to the services that depend on it. However, profile still fetches a card for
+///   recs (the confused deputy).
+/// - `token`: a query needs an unexpired token for its user.
+/// - `scoped`: a token is only valid for the data on the page that the user opened.
 ///
 /// A token's subject, scope and expiry follow RFC 9068.
 struct ServiceIdentity: System {
+  /// How strictly a service authorizes queries. Each level includes the ones before it.
   enum Check: String, CaseIterable, Sendable { case nothing, caller, token, scoped }
+
   var check = Check.scoped
   var lifetime = Duration.seconds(3)
 
   init() {}
+
   static let description = SystemDescription(
     name: "service-identity", version: 3, title: "Service identity and authorization",
     summary: "billing stores card numbers. An intruder in recs tries to get them from the other services.",
@@ -30,25 +37,30 @@ struct ServiceIdentity: System {
     examples: [
       "home ana", "account ana", "ask profile card ana", "ask billing card ana", "ask profile movies ana",
     ])
+
   static let latency = Duration.milliseconds(100)
+
   static let parameters: [Parameter<Self>] = [
     .choice("check", \.check, "what a service checks; each level includes those before it"),
     .time("lifetime", \.lifetime, .seconds(1)...(.seconds(3_600)), "how long a token is valid"),
   ]
+
   static let invariants: [Invariant<Service>] = [
     Invariant("recs never learns a card number") { $0.allSatisfy(\.cards.isEmpty) }
   ]
-  /// A service whose clock is ahead by more than `lifetime` denies every honest question.
+
+  /// A service whose clock is ahead by more than `lifetime` denies every legitimate query.
   static let survives = FaultKind.usual.filter { $0 != .clock }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Service {
     Service(Role(id), nodes: nodes, settings: self)
   }
+
   func adjust(_ node: inout Service) { node.settings = self }
 }
 
 extension ServiceIdentity {
-  /// The services in the order of their nodes. Further nodes have nothing to do.
+  /// The services, in node order. Any additional nodes stay idle.
   enum Role: String, CaseIterable, Sendable {
     case gateway, recs, profile, billing
 
@@ -56,7 +68,8 @@ extension ServiceIdentity {
       guard id.index < Self.allCases.count else { return nil }
       self = Self.allCases[id.index]
     }
-    /// The services that need this one for a page.
+
+    /// The services that legitimately call this one.
     var callers: [Role] {
       switch self {
       case .gateway: []
@@ -66,42 +79,52 @@ extension ServiceIdentity {
       }
     }
   }
+
   enum User: String, Sendable { case ana, ben }
+
+  /// The kinds of user data that a query can ask for.
   enum Topic: String, Sendable { case movies, card }
-  /// What was wrong with a question.
+
+  /// Why a query was denied.
   enum Denial: String, Sendable { case caller, token, time, scope, topic }
 
-  /// The gateway's word that a user has asked for something.
+  /// An access token, which the gateway issues when a user opens a page.
   struct Token: Sendable {
     let subject: User
-    /// Nil if it is good for everything.
+    /// The data that the token grants access to, or nil if it's unrestricted.
     let scope: Topic?
     let expiry: Instant
   }
+
+  /// A request from one service to another for a user's data.
   struct Question: Sendable, CustomStringConvertible {
     let topic: Topic
     let user: User
     let token: Token?
-    /// The way back for the answer. It stands for the open connections, so no check may look at it.
+    /// The client call that led to this query. This and `returnPath` only model the open connections, so
+    /// authorization must not use them.
     let call: CallID
+    /// The chain of callers waiting for the response, most recent last.
     var waiting: [NodeID] = []
     var description: String { "\(user.rawValue)'s \(topic.rawValue)" }
   }
 
   private var hasTokens: Bool { check == .token || check == .scoped }
-  /// Why a service denies a question at this time of its own clock; nil if it does not.
-  private func denial(of question: Question, from caller: Role, to service: Role, at now: Instant) -> Denial?
-  {
+
+  /// Returns why `service` denies the query, or nil if it's authorized. `now` is on the service's own clock.
+  private func denial(of query: Question, from caller: Role, to service: Role, at now: Instant) -> Denial? {
     if check != .nothing, !service.callers.contains(caller) { return .caller }
     guard hasTokens else { return nil }
-    guard let token = question.token, token.subject == question.user else { return .token }
-    if now >= token.expiry { return .time }  // RFC 9068, 4
-    return check == .scoped && token.scope != question.topic ? .scope : nil
+    guard let token = query.token, token.subject == query.user else { return .token }
+    if now >= token.expiry { return .time }  // RFC 9068, §4
+    return check == .scoped && token.scope != query.topic ? .scope : nil
   }
 
+  /// A page view by a user, or a query by the intruder.
   enum Request: ClientRequest {
     case page(Topic, User)
     case ask(Role, Topic, User)
+
     static var usages: [Usage] {
       [
         Usage("home", ["USER"], "at the gateway: ana or ben opens the recommendations page"),
@@ -109,6 +132,7 @@ extension ServiceIdentity {
         Usage("ask", ["SERVICE", "TOPIC", "USER"], "at recs: the intruder asks for a user's card or movies"),
       ]
     }
+
     init?(words: [Word]) {
       guard let last = words.last, let user = User(rawValue: last.text) else { return nil }
       switch (words[0].text, words.count) {
@@ -121,16 +145,20 @@ extension ServiceIdentity {
       default: return nil
       }
     }
+
     var effect: Operation.Effect { .none }
     var key: String? { nil }
     var input: Value? { nil }
   }
 
+  /// One service, whose role determines its behavior.
   struct Service: Node {
     typealias Request = ServiceIdentity.Request
+
     enum Message: NamedKinds {
       case get(Question), data(Question, String), denied(Question, bad: Denial)
     }
+
     enum Timer: Hashable, NamedKinds {
       case timeout(CallID)
     }
@@ -138,7 +166,7 @@ extension ServiceIdentity {
     private let role: Role?
     private let nodes: [NodeID]
     fileprivate var settings: ServiceIdentity
-    /// The latest token of each user, in the order in which it saw them.
+    /// Each user's latest token, most recently seen last.
     private var tokens: [Token] = []
     fileprivate private(set) var cards: [User] = []
     private var movies: [User] = []
@@ -150,6 +178,7 @@ extension ServiceIdentity {
       self.nodes = nodes
       self.settings = settings
     }
+
     static let fields: [NodeField<Service>] = [
       NodeField("page", .text, "on the gateway: whether the latest page could be shown") { $0.page },
       NodeField("cards", .list(.text), "on recs: the users whose card numbers the intruder has") {
@@ -171,12 +200,15 @@ extension ServiceIdentity {
         node.shownToken.map { .time($0.expiry - Instant.zero) } ?? .none
       },
     ]
+
     var badge: Badge { Badge(role == .recs ? "YOU" : "", tone: cards.isEmpty ? .plain : .bad) }
     private var shownToken: Token? { denial == nil || denial == .time ? tokens.last : nil }
+
     private static func list(_ users: [User]) -> Value {
       users.isEmpty ? .none : .list(users.map { .text($0.rawValue) })
     }
-    private static func text(_ word: String?) -> Value { word.map(Value.text) ?? .none }
+
+    private static func text(_ string: String?) -> Value { string.map(Value.text) ?? .none }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       io.setTimer(.timeout(call), after: .seconds(1))
@@ -187,8 +219,8 @@ extension ServiceIdentity {
         let token = settings.hasTokens ? Token(subject: user, scope: scope, expiry: expiry) : nil
         keep(token)
         page = .text("loading")
-        let question = Question(topic: topic, user: user, token: token, call: call)
-        ask(topic == .movies ? .recs : .profile, question, &io)
+        let query = Question(topic: topic, user: user, token: token, call: call)
+        ask(topic == .movies ? .recs : .profile, query, &io)
       case (.recs, .ask(let service, let topic, let user)):
         let token = tokens.last { $0.subject == user } ?? tokens.last
         ask(service, Question(topic: topic, user: user, token: token, call: call), &io)
@@ -197,65 +229,84 @@ extension ServiceIdentity {
         io.reply(.none, to: call, .refused)
       }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       if case .timeout(let call) = timer { finish(call, .none, .timeout, &io) }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .get(var question):
-        question.waiting.append(sender)
-        if let role, let caller = Role(sender) { consider(question, from: caller, as: role, &io) }
-      case .data(let question, let data):
-        if role == .recs { steal(question, &io) }
-        answer(question, with: data, &io)
-      case .denied(let question, let denial): deny(question, denial, &io)
+      case .get(var query):
+        query.waiting.append(sender)
+        if let role, let caller = Role(sender) { consider(query, from: caller, as: role, &io) }
+      case .data(let query, let data):
+        if role == .recs { steal(query, &io) }
+        answer(query, with: data, &io)
+      case .denied(let query, let denial): deny(query, denial, &io)
       }
     }
 
     private mutating func consider(
-      _ question: Question, from caller: Role, as role: Role, _ io: inout Effects<Self>
+      _ query: Question, from caller: Role, as role: Role, _ io: inout Effects<Self>
     ) {
-      keep(question.token)
-      denial = settings.denial(of: question, from: caller, to: role, at: io.clock)
+      keep(query.token)
+      denial = settings.denial(of: query, from: caller, to: role, at: io.clock)
       if denial == nil {
-        switch (role, question.topic) {
-        case (.recs, .movies): ask(.profile, question, &io)
-        case (.profile, .card): ask(.billing, question, &io)
-        case (.profile, .movies): answer(question, with: question.user == .ana ? "Alien" : "Up", &io)
-        case (.billing, .card): answer(question, with: question.user == .ana ? "4111-07" : "5500-42", &io)
+        switch (role, query.topic) {
+        case (.recs, .movies): ask(.profile, query, &io)
+        case (.profile, .card): ask(.billing, query, &io)
+        case (.profile, .movies): answer(query, with: query.user == .ana ? "Alien" : "Up", &io)
+        case (.billing, .card): answer(query, with: query.user == .ana ? "4111-07" : "5500-42", &io)
         default: denial = .topic
         }
       }
-      guard let denial else { return }
-      io.note("denies \(question): bad \(denial.rawValue)")
-      deny(question, denial, &io)
+      guard let reason = denial else { return }
+      io.note("denies \(query): bad \(reason.rawValue)")
+      deny(query, reason, &io)
     }
+
     private mutating func keep(_ token: Token?) {
-      if let token { tokens = tokens.filter { $0.subject != token.subject } + [token] }
+      guard let token else { return }
+      tokens.removeAll { $0.subject == token.subject }
+      tokens.append(token)
     }
-    private mutating func steal(_ question: Question, _ io: inout Effects<Self>) {
-      guard question.topic == .card || question.waiting.isEmpty else { return }
-      io.note("gives \(question) to the intruder")
-      if question.topic == .card, !cards.contains(question.user) { cards.append(question.user) }
-      if question.topic == .movies, !movies.contains(question.user) { movies.append(question.user) }
+
+    /// Records the data that the intruder gains from a response. Movies only count if the intruder asked for
+    /// them.
+    private mutating func steal(_ query: Question, _ io: inout Effects<Self>) {
+      guard query.topic == .card || query.waiting.isEmpty else { return }
+      io.note("gives \(query) to the intruder")
+      if query.topic == .card, !cards.contains(query.user) { cards.append(query.user) }
+      if query.topic == .movies, !movies.contains(query.user) { movies.append(query.user) }
     }
-    private mutating func ask(_ service: Role, _ question: Question, _ io: inout Effects<Self>) {
-      guard let node = nodes.first(where: { Role($0) == service }) else { return deny(question, .topic, &io) }
-      io.send(.get(question), to: node)
-    }
-    private mutating func answer(_ question: Question, with data: String, _ io: inout Effects<Self>) {
-      var question = question
-      if let caller = question.waiting.popLast() { return io.send(.data(question, data), to: caller) }
-      finish(question.call, .text(data), .ok, &io)
-    }
-    private mutating func deny(_ question: Question, _ denial: Denial, _ io: inout Effects<Self>) {
-      var question = question
-      if let caller = question.waiting.popLast() {
-        return io.send(.denied(question, bad: denial), to: caller)
+
+    private mutating func ask(_ service: Role, _ query: Question, _ io: inout Effects<Self>) {
+      guard let node = nodes.first(where: { Role($0) == service }) else {
+        deny(query, .topic, &io)
+        return
       }
-      // The system owes the intruder no service, so a denial is a proper answer there.
-      finish(question.call, .text("denied: bad \(denial.rawValue)"), role == .recs ? .ok : .refused, &io)
+      io.send(.get(query), to: node)
     }
+
+    private mutating func answer(_ query: Question, with data: String, _ io: inout Effects<Self>) {
+      var query = query
+      if let caller = query.waiting.popLast() {
+        io.send(.data(query, data), to: caller)
+        return
+      }
+      finish(query.call, .text(data), .ok, &io)
+    }
+
+    private mutating func deny(_ query: Question, _ denial: Denial, _ io: inout Effects<Self>) {
+      var query = query
+      if let caller = query.waiting.popLast() {
+        io.send(.denied(query, bad: denial), to: caller)
+        return
+      }
+      // The intruder isn't entitled to service, so a denial counts as a successful response.
+      finish(query.call, .text("denied: bad \(denial.rawValue)"), role == .recs ? .ok : .refused, &io)
+    }
+
     private mutating func finish(
       _ call: CallID, _ value: Value, _ status: Operation.Status, _ io: inout Effects<Self>
     ) {

@@ -1,19 +1,22 @@
 import Engine
 
-/// Tenants who share servers need fewer of them than tenants with servers of their own, because they are
-/// seldom busy at the same time.
+/// A pool of servers shared by several tenants. They need fewer servers together than separately, because
+/// they're rarely busy at the same time.
 ///
-/// The shop is busy by day, and the reports are written at night. At noon, videos sends `burst` jobs in an
-/// hour. With `policy fifo`, the others wait behind these jobs (the classic mistake). With `policy fair`, the
-/// tenants have their turns: each gets an equal share of the servers while it needs them, and the shop gets
-/// `weight` times as much. What one of them does not use is there for the others. With `policy quota`, a
-/// tenant can never use more than a third of the servers, even if the others are idle.
+/// The shop is busy during the day, and reports run at night. At noon, videos submits `burst` jobs in one
+/// hour.
+/// - With `policy fifo`, the other tenants queue behind those jobs (the classic mistake).
+/// - With `policy fair`, every tenant with queued work gets an equal share of the servers, except that the
+///   shop gets `weight` times as much. Unused capacity goes to the others.
+/// - With `policy quota`, a tenant can never use more than a third of the servers, even if the rest are idle.
 ///
-/// A second of a run is an hour of the day, and a run begins at 8 o'clock.
+/// One second of a run represents one hour, and a run starts at 8 a.m.
 ///
-/// Turns are tracked as in Goyal, Vin & Cheng.
+/// The fair policy is start-time fair queuing (Goyal, Vin & Cheng).
 struct SharedPool: System {
+  /// How the pool chooses the next request to serve.
   enum Policy: String, CaseIterable, Sendable { case fifo, fair, quota }
+
   var policy = Policy.fair
   var servers = 9
   var weight = 1
@@ -21,6 +24,7 @@ struct SharedPool: System {
   var patience = Duration.seconds(15)
 
   init() {}
+
   static let description = SystemDescription(
     name: "shared-pool", version: 3, title: "Multi-tenant server pool",
     summary: "A shop, a reporting service and a video studio share nine servers. One second is one hour.",
@@ -30,7 +34,9 @@ struct SharedPool: System {
     ],
     leftOut: "contention for memory, disk and network",
     shape: .row, nodes: ["shop", "reports", "videos", "pool"])
+
   static let latency = Duration.microseconds(500)
+
   static let parameters: [Parameter<SharedPool>] = [
     .choice("policy", \.policy, "scheduling policy: oldest request first, round-robin by tenant, or quotas"),
     .count("servers", \.servers, 1...100, "how many servers there are; each costs a coin"),
@@ -40,6 +46,7 @@ struct SharedPool: System {
     .count("burst", \.burst, 0...10_000, "how many jobs the video studio submits at noon"),
     .time("timeout", \.patience, .seconds(1)...(.seconds(86_400)), "how long a tenant waits for a response"),
   ]
+
   static let metrics: [Metric<SharedPool>] = [
     Metric("shop_worst", .time, "the shop's worst p99 latency so far") {
       .time(.microseconds($0.tenant(0)?.worst ?? 0))
@@ -51,6 +58,7 @@ struct SharedPool: System {
       .percent(ppm: $0.idlePPM)
     },
   ]
+
   static let series: [Series<SharedPool>] = [
     Series("shop", "responses to the shop", unit: .perSecond, chart: "Responses") { $0.answers(to: 0) },
     Series(
@@ -64,26 +72,31 @@ struct SharedPool: System {
       $0.tenant(0)?.users.latencies.series(until: $0.now) ?? []
     },
   ]
+
   static let invariants = [
-    Invariant<Party>("every request is served, timed out or still pending") { parties in
-      parties.allSatisfy { party in party.tenant.map(\.isAccountedFor) ?? true }
+    Invariant<Party>("every request is served, timed out or still pending") { participants in
+      participants.compactMap(\.tenant).allSatisfy(\.isAccountedFor)
     },
-    Invariant("the pool is never idle while requests are queued") { parties in
-      parties.allSatisfy { party in party.pool.map { $0.working > 0 || $0.waiting == 0 } ?? true }
+    Invariant("the pool is never idle while requests are queued") { participants in
+      participants.compactMap(\.pool).allSatisfy { $0.working > 0 || $0.waiting == 0 }
     },
   ]
+
   static let eventualInvariants = [
-    Invariant<Party>("the shop's p99 latency is under a second") { parties in
-      parties.allSatisfy { party in
-        party.id.index > 0 || (party.tenant?.users.slowest).map { $0 < 1_000_000 } ?? true
+    Invariant<Party>("the shop's p99 latency is under a second") { participants in
+      participants.allSatisfy { participant in
+        guard participant.id.index == 0, let p99 = participant.tenant?.users.slowest else { return true }
+        return p99 < 1_000_000
       }
     }
   ]
+
   static let settling = Duration.seconds(30)
 
-  /// The hour of the day, from 0 to 23.
+  /// Returns the hour of the day, from 0 to 23, at a time given in microseconds.
   static func hour(at time: Int64) -> Int { Int((time / 1_000_000 + 8) % 24) }
-  /// How many requests a tenant sends in a second.
+
+  /// Returns a tenant's request rate per second.
   fileprivate func rate(of tenant: Int, at time: Int64) -> Int {
     let hour = Self.hour(at: time)
     let isDay = (8..<20).contains(hour)
@@ -94,23 +107,27 @@ struct SharedPool: System {
     default: return 0
     }
   }
-  /// A request that was lost counts as slow only when its tenant gives up.
+
+  /// A lost request only affects the measured latency once its tenant times out.
   var recovery: Duration { max(Self.settling, patience + .seconds(15)) }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
-    var sent = 0
-    if case .restart(let kept) = power { sent = kept }
-    return Party(id, nodes, self, sent: sent)
+    if case .restart(let requestCount) = power { return Party(id, nodes, self, sent: requestCount) }
+    return Party(id, nodes, self, sent: 0)
   }
+
   func adjust(_ node: inout Party) { node.settings = self }
 }
 
 extension Simulation<SharedPool> {
-  /// A tenant as it was last, also if its node is down.
+  /// Returns a tenant's last known state, even if its node is down.
   fileprivate func tenant(_ index: Int) -> SharedPool.Tenant? {
     index < replicas.count ? process(lastAt: NodeID(index))?.tenant : nil
   }
+
   fileprivate func answers(to index: Int) -> [Int] { tenant(index)?.users.served.series(until: now) ?? [] }
+
+  /// The share of server time spent idle, in parts per million, rounded down to a whole percent.
   fileprivate var idlePPM: Int {
     guard let pool = process(lastAt: NodeID(replicas.count - 1))?.pool, pool.offered > 0 else { return 0 }
     return Int((pool.offered - pool.spent) * 100 / pool.offered) * 10_000
@@ -118,16 +135,18 @@ extension Simulation<SharedPool> {
 }
 
 extension SharedPool {
-  /// One node: a tenant, or the pool of servers, which is the last one.
+  /// A node of the system. The last one is the server pool, and the others are tenants.
   struct Party: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
-      /// The number is that of the tenant.
+      /// Both carry the tenant's sequence number for the request.
       case request(Int), response(Int)
     }
+
     enum Timer: Hashable, NamedKinds {
       case arrive, second
-      /// A server has finished.
+      /// The server with this index has finished its job.
       case done(Int)
     }
 
@@ -138,17 +157,19 @@ extension SharedPool {
     private var now: Int64 = 0
     private var nextSecond: Int64 = 0
 
-    init(_ id: NodeID, _ nodes: [NodeID], _ settings: SharedPool, sent: Int) {
+    init(_ id: NodeID, _ nodes: [NodeID], _ settings: SharedPool, sent requestCount: Int) {
       self.id = id
       self.settings = settings
       if id == nodes.last {
         pool = Pool(tenants: nodes.count)
       } else {
-        tenant = Tenant(pool: nodes[nodes.count - 1], nodes: nodes.count, sent: sent)
+        tenant = Tenant(pool: nodes[nodes.count - 1], nodes: nodes.count, sent: requestCount)
       }
     }
-    /// How many requests it has sent. It is on disk, so that a late answer never matches a newer request.
+
+    /// The number of requests sent. It's persisted so that a late response never matches a newer request.
     var disk: Int { tenant?.requests.count ?? 0 }
+
     static let fields: [NodeField<Party>] = [
       NodeField(
         "p99", .time, "on a tenant: p99 latency over the last 5 s"
@@ -160,9 +181,11 @@ extension SharedPool {
         node.pool.map { .text($0.signs(of: node.settings.servers)) } ?? .none
       },
     ]
+
     var badge: Badge { Badge(pool == nil ? "" : "\(SharedPool.hour(at: now)):00") }
-    mutating func keepMeasures(of last: Party) {
-      if let last = last.tenant { tenant?.keepMeasures(of: last) }
+
+    mutating func keepMeasures(of previous: Party) {
+      if let previousTenant = previous.tenant { tenant?.keepMeasures(of: previousTenant) }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
@@ -170,6 +193,7 @@ extension SharedPool {
       tenant?.users.start(&io.random)
       beginSecond(&io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch timer {
@@ -185,6 +209,7 @@ extension SharedPool {
         begin(&io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch message {
@@ -194,78 +219,92 @@ extension SharedPool {
       case .response(let number): tenant?.close(number, at: now)
       }
     }
+
     private mutating func beginSecond(_ io: inout Effects<Self>) {
       nextSecond = now + 1_000_000
       io.setTimer(.second, after: .seconds(1))
       awaitNext(&io)
     }
-    /// Draws when the next request comes, and waits for it if it comes in this second. What comes later is
-    /// drawn anew, with the rate of then. This is right, because such a time does not depend on how long one
-    /// has waited.
+
+    /// Samples the time until the next request, and sets a timer if it falls within the current second.
+    /// Otherwise it's resampled at the next second's rate, which is valid because interarrival times are
+    /// memoryless.
     private mutating func awaitNext(_ io: inout Effects<Self>) {
       let rate = settings.rate(of: id.index, at: now)
-      guard rate > 0, let time = tenant?.users.next(rate: rate) else { return }
-      if now + time.inMicroseconds < nextSecond { io.setTimer(.arrive, after: time) }
+      guard rate > 0, let delay = tenant?.users.next(rate: rate) else { return }
+      if now + delay.inMicroseconds < nextSecond { io.setTimer(.arrive, after: delay) }
     }
+
+    /// Starts queued jobs for as long as the policy allows.
     private mutating func begin(_ io: inout Effects<Self>) {
       while let server = pool?.begin(settings) {
-        let work = io.random.microseconds(20_000, through: 60_000)
-        pool?.spend(work)
-        io.setTimer(.done(server), after: .microseconds(work))
+        let serviceTime = io.random.microseconds(20_000, through: 60_000)
+        pool?.spend(serviceTime)
+        io.setTimer(.done(server), after: .microseconds(serviceTime))
       }
     }
   }
 
-  /// One who sends requests without waiting for the answers to earlier ones.
+  /// An open-loop client, which sends requests without waiting for earlier responses.
   struct Tenant: Sendable {
     fileprivate var users = WebTiers.Users()
     fileprivate private(set) var requests: WebTiers.Dealer
-    /// The largest p99 so far, in microseconds.
+    /// The highest p99 latency so far, in microseconds.
     fileprivate private(set) var worst: Int64 = 0
 
-    fileprivate init(pool: NodeID, nodes: Int, sent: Int) {
-      requests = WebTiers.Dealer(passed: sent, nodes: nodes)
+    fileprivate init(pool: NodeID, nodes: Int, sent requestCount: Int) {
+      requests = WebTiers.Dealer(passed: requestCount, nodes: nodes)
       requests.serve(by: [pool])
     }
+
     fileprivate var isAccountedFor: Bool { users.all == users.over + requests.waiting }
-    fileprivate mutating func keepMeasures(of last: Tenant) {
-      users.keepMeasures(of: last.users)
-      worst = last.worst
+
+    fileprivate mutating func keepMeasures(of previous: Tenant) {
+      users.keepMeasures(of: previous.users)
+      worst = previous.worst
     }
-    /// Returns whom to ask.
+
+    /// Records a new request and returns the node to send it to.
     fileprivate mutating func ask(_ id: NodeID, at now: Int64, _ random: inout Random) -> NodeID? {
       users.come()
       return requests.pass(0, of: id, .random, at: now, &random)
     }
+
     fileprivate mutating func close(_ number: Int, at now: Int64) {
       if let request = requests.close(number) { users.get(after: now - request.since, at: now) }
     }
-    fileprivate mutating func measure(at now: Int64, patience: Int64) {
-      users.giveUp(requests.giveUp(before: now - patience), after: patience, at: now)
+
+    fileprivate mutating func measure(at now: Int64, patience timeout: Int64) {
+      users.giveUp(requests.giveUp(before: now - timeout), after: timeout, at: now)
       users.measure(at: now)
       worst = max(worst, users.slowest ?? 0)
     }
   }
 
-  /// The servers, and a queue for each tenant.
+  /// The shared servers, with one queue per tenant.
   struct Pool: Sendable {
+    /// A tenant's request, either queued or running.
     struct Job: Sendable {
       let sender: NodeID
       let number: Int
-      /// How many requests had come before it.
+      /// The number of requests that arrived at the pool before this one.
       let place: Int
     }
+
     private var queues: [Deque<Job>]
-    /// When each tenant has its next turn, and when the last turn was. This is no time of a clock: it goes on
-    /// by `turn` with each request of a tenant, and by less for one with more weight.
+    /// The virtual time at which each tenant's next job is due. Starting a job advances it by `jobCost`
+    /// divided by the tenant's weight.
     private var next: [Int]
+    /// The start tag of the most recently started job.
     private var last = 0
+    /// Divisible by every weight from 1 to 10.
     private static let turn = 2_520
     private var servers = Workers<Job>()
     private(set) var waiting = 0
     private var count = 0
-    /// The time that the servers had since the start, and how much of it they worked, in microseconds.
+    /// The total server time available since the start, in microseconds.
     private(set) var offered: Int64 = 0
+    /// How much of `availableTime` went to jobs.
     private(set) var spent: Int64 = 0
 
     var working: Int { servers.working }
@@ -276,12 +315,15 @@ extension SharedPool {
     }
 
     mutating func take(_ number: Int, of sender: NodeID) {
-      // Who did not use its turns has no claim to them later.
+      // An idle tenant doesn't accumulate credit.
       if queues[sender.index].isEmpty { next[sender.index] = max(next[sender.index], last) }
       queues[sender.index].append(Job(sender: sender, number: number, place: count))
-      (count, waiting) = (count + 1, waiting + 1)
+      count += 1
+      waiting += 1
     }
-    /// Returns the server that begins with the next request; nil if all are busy or nobody may use one.
+
+    /// Starts the next job and returns its server's index, or nil if all servers are busy or no job is
+    /// eligible.
     mutating func begin(_ settings: SharedPool) -> Int? {
       guard working < settings.servers, let tenant = choose(settings), let job = queues[tenant].popFirst()
       else { return nil }
@@ -290,29 +332,33 @@ extension SharedPool {
       waiting -= 1
       return servers.begin(job)
     }
+
     private func choose(_ settings: SharedPool) -> Int? {
-      let ready = queues.indices.filter { !queues[$0].isEmpty }
+      let backlogged = queues.indices.filter { !queues[$0].isEmpty }
       func oldest(of tenants: [Int]) -> Int? {
         tenants.min { (queues[$0].first?.place ?? 0) < (queues[$1].first?.place ?? 0) }
       }
       switch settings.policy {
-      case .fifo: return oldest(of: ready)
-      case .fair: return ready.min { next[$0] < next[$1] }
+      case .fifo: return oldest(of: backlogged)
+      case .fair: return backlogged.min { next[$0] < next[$1] }
       case .quota:
         let quota = max(1, settings.servers / 3)
         return oldest(
-          of: ready.filter { tenant in servers.current.count { $0.sender.index == tenant } < quota })
+          of: backlogged.filter { tenant in servers.current.count { $0.sender.index == tenant } < quota })
       }
     }
+
     mutating func finish(_ server: Int) -> Job? { servers.finish(server) }
-    mutating func spend(_ work: Int64) { spent += work }
-    /// Ends a second.
+    mutating func spend(_ microseconds: Int64) { spent += microseconds }
+
+    /// Accounts for one second of server time.
     mutating func measure(servers: Int) { offered += Int64(servers) * 1_000_000 }
-    /// `sssv.....`: three servers work for the shop, and one for videos.
-    func signs(of count: Int) -> String {
+
+    /// Returns one character per server. `sssv.....` means three are working for the shop and one for videos.
+    func signs(of serverCount: Int) -> String {
       let names = SharedPool.description.nodes
       let busy = servers.current.map(\.sender.index).sorted().map { names[$0].prefix(1) }.joined()
-      return busy + String(repeating: ".", count: max(0, count - working))
+      return busy + String(repeating: ".", count: max(0, serverCount - working))
     }
   }
 }

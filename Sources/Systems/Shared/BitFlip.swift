@@ -1,12 +1,17 @@
 import Engine
 
-/// Returns the text with one flipped bit, which a checksum would detect. An empty text becomes `?`.
+/// Corrupts `text` by flipping the lowest bit of a random character, which a checksum would detect.
+///
+/// The character becomes `?` if the result isn't printable ASCII, and so does an empty string.
 func bitFlipped(_ text: String, _ random: inout Random) -> String {
   var characters = Array(text)
   guard !characters.isEmpty else { return "?" }
-  let place = Int(random.below(Int64(characters.count)))
-  let flipped = characters[place].asciiValue.map { $0 ^ 1 }
-  let isPrintable = flipped.map { (0x20...0x7E).contains($0) } ?? false
-  characters[place] = Character(Unicode.Scalar(isPrintable ? flipped ?? 0x3F : 0x3F))
+  let index = Int(random.below(Int64(characters.count)))
+  let printable: ClosedRange<UInt8> = 0x20...0x7E
+  if let ascii = characters[index].asciiValue, printable.contains(ascii ^ 1) {
+    characters[index] = Character(Unicode.Scalar(ascii ^ 1))
+  } else {
+    characters[index] = "?"
+  }
   return String(characters)
 }

@@ -1,29 +1,35 @@
-/// A circuit breaker (Nygard, "Release It!", 2007), with the rules and the defaults of Netflix's Hystrix.
+/// A circuit breaker (Nygard, "Release It!", 2007) with the rules and defaults of Netflix's Hystrix.
 ///
-/// Ask `admit` before a call. If that gives a permit, make the call, and hand the permit to `record` once,
-/// when the call has been answered or has timed out. Times are microseconds of the caller's monotonic clock.
+/// Call `admit` before each request. If it returns a permit, send the request, and pass the permit to
+/// `record` exactly once, when the request completes or times out. Times are in microseconds on the caller's
+/// monotonic clock.
 struct CircuitBreaker: Equatable, Sendable {
+  /// The thresholds that decide when a breaker opens and when it tries again.
   struct Settings: Equatable, Sendable {
-    /// How far back the breaker looks. It forgets in steps of a tenth of this.
+    /// The length of the rolling window, which is divided into ten buckets.
     var window: Int64 = 10_000_000
-    /// With fewer calls in the window it stays closed, even if all of them failed.
+    /// The minimum number of calls in the window. Below it, the breaker stays closed even if they all failed.
     var volumeThreshold = 20
-    /// It opens when at least this percentage of the calls in the window failed.
+    /// The percentage of failed calls in the window at which the breaker opens.
     var errorThreshold = 50
-    /// How long it stays open before it lets a trial call through.
+    /// How long the breaker stays open before it admits a trial call.
     var sleepWindow: Int64 = 5_000_000
   }
 
+  /// A closed breaker admits every call, an open one admits none, and a half-open one is running a trial
+  /// call.
   enum State: String, Hashable, Sendable {
     case closed, open
     case halfOpen = "half-open"
   }
 
-  /// Leave to make one call. It keeps the outcome of an older call from being taken for that of the trial.
+  /// Permission to make one call. Its epoch keeps an older call's outcome from being mistaken for the
+  /// trial's.
   struct Permit: Equatable, Sendable {
     fileprivate let epoch: Int
   }
 
+  /// The calls recorded during one tenth of the window.
   private struct Bucket: Equatable, Sendable {
     let start: Int64
     var calls = 0
@@ -31,16 +37,17 @@ struct CircuitBreaker: Equatable, Sendable {
   }
 
   private(set) var state = State.closed
-  /// How often the state has been set, and when last.
+  /// Incremented on every state change, which invalidates outstanding permits.
   private var epoch = 0
   private var since: Int64 = 0
   private var buckets: [Bucket] = []
 
-  /// The calls in the window and the failures among them, as of the last call that was counted.
+  /// The number of calls in the window, as of the last recorded call.
   var calls: Int { buckets.reduce(0) { $0 + $1.calls } }
+  /// How many of those calls failed.
   var failures: Int { buckets.reduce(0) { $0 + $1.failures } }
 
-  /// A permit, or nil if the call is to fail at once.
+  /// Returns a permit, or nil if the call should fail fast.
   mutating func admit(at now: Int64, _ settings: Settings = Settings()) -> Permit? {
     if state == .closed { return Permit(epoch: epoch) }
     guard state == .open, now - since >= settings.sleepWindow else { return nil }
@@ -48,6 +55,7 @@ struct CircuitBreaker: Equatable, Sendable {
     return Permit(epoch: epoch)
   }
 
+  /// Records the outcome of a call. Permits issued before the last state change are ignored.
   mutating func record(_ permit: Permit, succeeded: Bool, at now: Int64, _ settings: Settings = Settings()) {
     guard permit.epoch == epoch else { return }
     if state == .halfOpen {
@@ -64,10 +72,10 @@ struct CircuitBreaker: Equatable, Sendable {
     }
   }
 
-  private mutating func enter(_ next: State, at now: Int64) {
-    state = next
+  private mutating func enter(_ newState: State, at now: Int64) {
+    state = newState
     since = now
     epoch += 1
-    if next == .closed { buckets = [] }
+    if newState == .closed { buckets = [] }
   }
 }

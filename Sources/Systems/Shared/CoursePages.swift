@@ -1,6 +1,6 @@
 /// A short page about one lesson of the course.
 struct CoursePage: Sendable {
-  /// The id of the lesson, which never changes.
+  /// The lesson's ID, which never changes.
   let title: String
   let text: String
 
@@ -10,12 +10,12 @@ struct CoursePage: Sendable {
   }
 }
 
-/// The pages that systems search, count or store.
+/// A small corpus for the systems that search, count or store text.
 ///
-/// They are a part of the systems that read them: a changed word changes the recorded runs of these systems.
-/// So they do not follow the wording of the lessons.
+/// Changing a single word changes those systems' recorded runs, so don't update the pages to match the
+/// lessons.
 enum CoursePages {
-  /// In the order of the course.
+  /// Every page, in course order.
   static let all =
     messages + time + failure + copies + agreement + growing + data + services + trust
 
@@ -46,6 +46,7 @@ enum CoursePages {
       "Two generals want to attack together. Each message can be lost, so the last message is never "
         + "certain."),
   ]
+
   private static let time = [
     CoursePage(
       "no-global-now",
@@ -71,6 +72,7 @@ enum CoursePages {
       "A clock that knows its largest error can wait until the doubt is over. Then the order of writes is "
         + "certain."),
   ]
+
   private static let failure = [
     CoursePage(
       "partial-failure",
@@ -84,6 +86,7 @@ enum CoursePages {
       "Many nodes watch each other in turns. That a node has crashed spreads as a rumour, and a living node "
         + "can contradict."),
   ]
+
   private static let copies = [
     CoursePage(
       "last-seat",
@@ -110,6 +113,7 @@ enum CoursePages {
       "cap-during-a-partition",
       "The network is cut. Now a copy can answer, and perhaps be wrong, or it can refuse to answer."),
   ]
+
   private static let agreement = [
     CoursePage(
       "split-brain",
@@ -139,6 +143,7 @@ enum CoursePages {
       "All branches vote, and the coordinator decides. If the coordinator crashes after the vote, the "
         + "accounts stay locked."),
   ]
+
   private static let growing = [
     CoursePage(
       "scale-out-bottleneck",
@@ -159,6 +164,7 @@ enum CoursePages {
       "data-locality",
       "The posts of your friends are on many servers. Data that is read together should be stored together."),
   ]
+
   private static let data = [
     CoursePage(
       "search-scatter-gather",
@@ -187,6 +193,7 @@ enum CoursePages {
       "consumer-offsets",
       "A reader notes how far it has read. If it crashes, a message is read twice, or it is lost."),
   ]
+
   private static let services = [
     CoursePage(
       "edge-cdn",
@@ -203,6 +210,7 @@ enum CoursePages {
       "A team crashes servers on purpose, by day, while everybody is awake. So it finds a weak place before "
         + "the users do."),
   ]
+
   private static let trust = [
     CoursePage(
       "eavesdrop-and-replay",

@@ -1,35 +1,37 @@
 import Engine
 
-/// One write of a key: the replica that took it, and its number among the writes that this replica took.
+/// Identifies one write to a key: the replica that accepted it, and that replica's sequence number for it.
 struct Dot: Hashable, Comparable, Sendable {
   let node: NodeID
   let number: Int
   static func < (a: Dot, b: Dot) -> Bool { (a.node, a.number) < (b.node, b.number) }
 }
 
-/// A set of writes of one key: those that somebody has read, or that a replica has seen.
+/// A set of writes to one key, such as those a client has read or a replica has seen.
 ///
-/// Most sets have the first writes of each replica without a gap. So a version vector holds these, and only
-/// the writes after a gap are kept one by one.
+/// A set usually contains a gapless prefix of each replica's writes. A version vector represents those
+/// prefixes, so only the writes after a gap are stored individually.
 struct KnownWrites: Hashable, Sendable, CustomStringConvertible {
-  /// For each node, how many of its first writes are in the set.
+  /// The length of each node's gapless prefix of writes, indexed by node.
   private var firsts: [Int]
-  /// The other writes, in ascending order.
+  /// The writes that follow a gap, in ascending order.
   private var others: [Dot] = []
 
-  /// Creates an empty set for a system of so many nodes.
+  /// Creates an empty set for a system with the given number of nodes.
   init(nodes: Int) { firsts = Array(repeating: 0, count: nodes) }
 
   func contains(_ dot: Dot) -> Bool {
     dot.number <= firsts[dot.node.index] || others.contains(dot)
   }
-  /// The largest number of a node's writes in the set.
+
+  /// Returns the highest sequence number among the node's writes in the set, or 0 if there are none.
   func last(of node: NodeID) -> Int {
     others.last { $0.node == node }?.number ?? firsts[node.index]
   }
-  /// How many writes of each node are in the set.
+
+  /// The number of writes in the set, indexed by node.
   var counts: [Int] {
-    firsts.enumerated().map { index, first in first + others.count { $0.node.index == index } }
+    firsts.enumerated().map { index, length in length + others.count { $0.node.index == index } }
   }
 
   mutating func insert(_ dot: Dot) {
@@ -37,17 +39,20 @@ struct KnownWrites: Hashable, Sendable, CustomStringConvertible {
     others.insert(dot, at: others.firstIndex { $0 > dot } ?? others.count)
     closeGaps()
   }
+
   mutating func formUnion(_ other: KnownWrites) {
     firsts = zip(firsts, other.firsts).map { max($0, $1) }
     others = Set(others + other.others).filter { $0.number > firsts[$0.node.index] }.sorted()
     closeGaps()
   }
+
   func union(_ other: KnownWrites) -> KnownWrites {
     var union = self
     union.formUnion(other)
     return union
   }
-  /// Counts a write among the first ones when none is missing before it.
+
+  /// Folds every extra dot that no longer follows a gap into the version vector.
   private mutating func closeGaps() {
     while let next = others.firstIndex(where: { $0.number == firsts[$0.node.index] + 1 }) {
       firsts[others[next].node.index] += 1
@@ -55,16 +60,17 @@ struct KnownWrites: Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  /// A number for each node: `[2 0 1]` has the first two writes of the first node and one of the third.
-  /// `[2 0+3 1]` has the third write of the second node too, but not the two before it.
+  /// One entry per node. `[2 0 1]` contains the first node's first two writes and the third node's first. `[2
+  /// 0+3 1]` also contains the second node's third write, but not the two before it.
   var description: String {
-    let entries = firsts.enumerated().map { index, first in
-      ([first] + others.filter { $0.node.index == index }.map(\.number)).map(String.init)
+    let entries = firsts.enumerated().map { index, length in
+      ([length] + others.filter { $0.node.index == index }.map(\.number)).map(String.init)
         .joined(separator: "+")
     }
     return "[\(entries.joined(separator: " "))]"
   }
-  /// Reads what `description` returns; nil for any other text.
+
+  /// Parses the format of `description`. Returns nil if the text is malformed.
   init?(_ text: String) {
     guard text.hasPrefix("["), text.hasSuffix("]") else { return nil }
     let entries = text.dropFirst().dropLast().split(separator: " ").map { entry in
@@ -78,29 +84,28 @@ struct KnownWrites: Hashable, Sendable, CustomStringConvertible {
   }
 }
 
-/// Says which write made a value, and which writes its writer knew of.
+/// Identifies the write that produced a value, along with the writes that its author had seen.
 ///
-/// A version vector alone cannot tell apart two writes at one replica whose writers had read the same.
+/// A plain version vector can't distinguish two writes to the same replica by clients that had read the same
+/// version.
 /// Source: Preguiça et al., Dotted Version Vectors: Logical Clocks for Optimistic Replication, 2010.
 struct DottedVersionVector: Hashable, Sendable, CustomStringConvertible {
   let dot: Dot
-  /// The writes that the writer knew of, without this one.
+  /// The writes that the author had seen, excluding this one.
   let context: KnownWrites
-  init(dot: Dot, context: KnownWrites) {
-    self.dot = dot
-    self.context = context
+
+  /// The context plus the dot: every write that a reader of this value knows about.
+  var known: KnownWrites {
+    var history = context
+    history.insert(dot)
+    return history
   }
 
-  /// The writes that somebody knows of who has read the value.
-  var known: KnownWrites {
-    var known = context
-    known.insert(dot)
-    return known
-  }
-  /// Whether the other value is this one, or was written with knowledge of it.
+  /// Returns whether `other` is this same write, or was made by a client that had seen it.
   func isKnown(to other: DottedVersionVector) -> Bool {
     dot == other.dot || other.context.contains(dot)
   }
+
   var description: String { known.description }
 }
 
@@ -108,12 +113,13 @@ struct DottedVersionVector: Hashable, Sendable, CustomStringConvertible {
 protocol Versioned: Hashable, Sendable { var clock: DottedVersionVector { get } }
 
 extension Array where Element: Versioned {
-  /// The values that no other one here replaces, each once, ordered by the writes that made them.
+  /// The distinct values that no other element supersedes, sorted by dot.
   var latest: [Element] {
-    var kept: [Element] = []
-    for value in self where !kept.contains(value) {
-      if !contains(where: { $0 != value && value.clock.isKnown(to: $0.clock) }) { kept.append(value) }
+    var survivors: [Element] = []
+    for value in self where !survivors.contains(value) {
+      let isSuperseded = contains { $0 != value && value.clock.isKnown(to: $0.clock) }
+      if !isSuperseded { survivors.append(value) }
     }
-    return kept.sorted { $0.clock.dot < $1.clock.dot }
+    return survivors.sorted { $0.clock.dot < $1.clock.dot }
   }
 }

@@ -1,41 +1,40 @@
 import Engine
 
-/// Consistent hashing: keys and nodes have places on a ring, and a key belongs to the nodes that follow on
+/// Consistent hashing: keys and nodes hash to positions on a ring, and a key belongs to the nodes that follow
 /// it.
 ///
-/// Each node has several places, its virtual nodes, so that the parts of the ring are not too unequal. A node
-/// that leaves gives its keys to many others, and no other key moves. A node with twice as many virtual nodes
-/// has about twice as many keys.
+/// Each node has several positions, called virtual nodes, which evens out the load. When a node leaves, its
+/// keys are spread over many others, and no other key moves. A node with twice as many virtual nodes gets
+/// about twice as many keys.
 /// Source: Karger et al., Consistent Hashing and Random Trees, STOC 1997; virtual nodes as in DeCandia et
-/// al., Dynamo, SOSP 2007, 4.2.
+/// al., Dynamo, SOSP 2007, §4.2.
 struct HashRing: Sendable {
-  /// One virtual node: a node at a place on the ring.
+  /// A virtual node: one of a node's positions on the ring.
   struct Token: Sendable {
     let place: UInt64
     let node: NodeID
-    init(place: UInt64, node: NodeID) {
-      self.place = place
-      self.node = node
-    }
   }
-  /// In the order of their places.
+
+  /// Sorted by position.
   private let tokens: [Token]
 
   init(tokens: [Token]) {
     self.tokens = tokens.sorted { ($0.place, $0.node) < ($1.place, $1.node) }
   }
+
   init(nodes: [NodeID], virtualNodes: Int) {
     self.init(tokens: nodes.flatMap { HashRing.tokens(of: $0, count: virtualNodes) })
   }
-  /// The virtual nodes of a node. With a larger count, the first ones stay where they are.
+
+  /// Returns a node's virtual nodes. Increasing `count` doesn't move the existing ones.
   static func tokens(of node: NodeID, count: Int) -> [Token] {
     (0..<count).map { Token(place: place(of: "node \(node.index), \($0)"), node: node) }
   }
 
-  /// The node to which a place belongs: the one of the first token at that place or behind it. Nil if the
-  /// ring is empty.
-  func node(at place: UInt64) -> NodeID? { tokens.isEmpty ? nil : tokens[index(at: place)].node }
-  /// All nodes in the order in which they follow on the key. The first ones are its preference list.
+  /// Returns the owner of the first token at or after `position`, or nil if the ring is empty.
+  func node(at position: UInt64) -> NodeID? { tokens.isEmpty ? nil : tokens[index(at: position)].node }
+
+  /// Returns every node, in ring order starting from the key. The first N are the key's preference list.
   func nodes(after key: String) -> [NodeID] {
     let start = index(at: HashRing.place(of: key))
     var nodes: [NodeID] = []
@@ -44,14 +43,15 @@ struct HashRing: Sendable {
     }
     return nodes
   }
-  /// The index of the first token at the place or behind it. Behind the last token, the ring begins again.
-  private func index(at place: UInt64) -> Int {
-    let index = tokens.partitioningIndex { $0.place >= place }
+
+  /// Returns the index of the first token at or after `position`, wrapping around at the end of the ring.
+  private func index(at position: UInt64) -> Int {
+    let index = tokens.partitioningIndex { $0.place >= position }
     return index == tokens.count ? 0 : index
   }
 
-  /// The place of a text on the ring: FNV-1a, whose bits are mixed once more because texts of similar ends
-  /// would lie side by side.
+  /// Hashes a string to a position on the ring. FNV-1a alone would cluster strings that differ only at the
+  /// end, so its result goes through an extra mixing step.
   static func place(of text: String) -> UInt64 {
     var hash: UInt64 = 0xcbf2_9ce4_8422_2325
     for byte in text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }

@@ -1,11 +1,17 @@
 import Engine
 
-/// For each word of some pages, the pages on which it stands, and how often.
+/// Maps each word to the pages that contain it.
 struct InvertedIndex: Sendable {
-  /// The number of a page in `CoursePages.all`, and how often a word stands there.
-  struct Posting: Sendable { let page: Int, count: Int }
+  /// How many times a word occurs on one page.
+  struct Posting: Sendable {
+    /// An index into `CoursePages.all`.
+    let page: Int
+    let count: Int
+  }
+
   private var postings: [String: [Posting]] = [:]
 
+  /// Indexes the given pages of `CoursePages.all`.
   init(of pages: some Sequence<Int>) {
     for page in pages {
       for word in Self.texts[page] {
@@ -18,13 +24,15 @@ struct InvertedIndex: Sendable {
       }
     }
   }
+
   subscript(word: String) -> [Posting] { postings[word] ?? [] }
 
-  /// The words of a text in small letters, without anything else.
+  /// Splits text into lowercase words, dropping punctuation.
   static func words(in text: String) -> [String] {
     text.lowercased().split { !$0.isLetter && !$0.isNumber }.map(String.init)
   }
-  /// The words of each page. Those of its title count as well.
+
+  /// The words on each page, including its title.
   private static let texts = CoursePages.all.map { words(in: "\($0.title) \($0.text)") }
 
   // MARK: Ranking
@@ -32,21 +40,20 @@ struct InvertedIndex: Sendable {
   private static let whole = InvertedIndex(of: texts.indices)
   private static let meanLength = Double(texts.map(\.count).reduce(0, +)) / Double(texts.count)
 
-  /// How well a page fits a search for one word that stands there `count` times: Okapi BM25. The score of
-  /// several words is the sum.
+  /// Returns the Okapi BM25 score of a page on which `word` occurs `count` times. For a query with several
+  /// words, add up their scores.
   ///
-  /// Words on few pages count more than words on many. `k` = 1.2 bounds what repetition can add, and `b` =
-  /// 0.75 lowers the score of long pages.
-  /// Source: Robertson & Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond", 2009, section
-  /// 3.5. The 1 in the logarithm keeps the scores positive, as in Lucene.
+  /// Rare words weigh more than common ones. `k` limits how much repetition can add, and `b` penalizes long
+  /// pages. As in Lucene, the 1 inside the logarithm keeps scores positive.
+  /// Source: Robertson & Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond", 2009, §3.5.
   static func score(of word: String, count: Int, on page: Int) -> Double {
     let k = 1.2
     let b = 0.75
-    let pages = Double(texts.count)
-    let holders = Double(whole[word].count)
-    let rarity = Numerics.ln(1 + (pages - holders + 0.5) / (holders + 0.5))
-    let length = Double(texts[page].count) / meanLength
+    let pageCount = Double(texts.count)
+    let documentFrequency = Double(whole[word].count)
+    let idf = Numerics.ln(1 + (pageCount - documentFrequency + 0.5) / (documentFrequency + 0.5))
+    let relativeLength = Double(texts[page].count) / meanLength
     let count = Double(count)
-    return rarity * count * (k + 1) / (count + k * (1 - b + b * length))
+    return idf * count * (k + 1) / (count + k * (1 - b + b * relativeLength))
   }
 }

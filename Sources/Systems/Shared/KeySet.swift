@@ -1,7 +1,7 @@
 import Engine
 
-/// A set of keys, which are numbers from 0 to 1023. It is one value without memory of its own, because a node
-/// saves its disk after every event.
+/// A bit set of keys in `0..<1024`. It's stored inline, with no heap allocation, because a node's disk is
+/// copied after every event.
 struct KeySet: Equatable, Sendable, Readable {
   private var bits = SIMD16<UInt64>()
 
@@ -14,14 +14,16 @@ struct KeySet: Equatable, Sendable, Readable {
   mutating func insert(_ key: Int) { bits[key / 64] |= 1 << UInt64(key % 64) }
   mutating func formUnion(_ other: KeySet) { bits |= other.bits }
   mutating func subtract(_ other: KeySet) { bits &= ~other.bits }
+
   func intersection(_ other: KeySet) -> KeySet {
-    var both = self
-    both.bits &= other.bits
-    return both
+    var result = self
+    result.bits &= other.bits
+    return result
   }
-  /// The keys that are in at least `count` of the sets.
+
+  /// Returns the keys that appear in at least `count` of the sets. `count` must be positive.
   static func inAtLeast(_ count: Int, of sets: [KeySet]) -> KeySet {
-    // At each index, the keys that are in more than so many of the sets until now.
+    // levels[i] holds the keys that have appeared in more than i sets so far.
     var levels = Array(repeating: KeySet(), count: count)
     for set in sets {
       for level in stride(from: count - 1, to: 0, by: -1) {
@@ -31,21 +33,23 @@ struct KeySet: Equatable, Sendable, Readable {
     }
     return levels[count - 1]
   }
-  /// The lowest of the keys, `count` of them at most.
+
+  /// Returns the smallest keys, up to `count` of them.
   func prefix(_ count: Int) -> KeySet {
-    var first = KeySet()
-    var rest = self
-    var missing = count
+    var result = KeySet()
+    var remaining = self
+    var needed = count
     for word in 0..<16 {
-      while missing > 0, rest.bits[word] != 0 {
-        let lowest = rest.bits[word] & (~rest.bits[word] &+ 1)
-        first.bits[word] |= lowest
-        rest.bits[word] ^= lowest
-        missing -= 1
+      while needed > 0, remaining.bits[word] != 0 {
+        let lowestBit = remaining.bits[word] & (~remaining.bits[word] &+ 1)
+        result.bits[word] |= lowestBit
+        remaining.bits[word] ^= lowestBit
+        needed -= 1
       }
     }
-    return first
+    return result
   }
-  /// People read how many there are.
+
+  /// Only the count is displayed.
   var fields: [Field] { [Field(name: "count", value: .int(count))] }
 }

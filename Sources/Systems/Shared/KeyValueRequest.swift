@@ -11,6 +11,7 @@ enum KeyValueRequest: ClientRequest, CustomStringConvertible {
       Usage("write", ["KEY", "VALUE"], "sets the key to the value"),
     ]
   }
+
   init?(words: [Word]) {
     switch (words.first?.text, words.count) {
     case ("read", 2): self = .read(key: words[1].text)
@@ -18,13 +19,17 @@ enum KeyValueRequest: ClientRequest, CustomStringConvertible {
     default: return nil
     }
   }
+
   var effect: Operation.Effect { if case .read = self { .read } else { .write } }
+
   var key: String? {
     switch self {
     case .read(let key), .write(let key, _): key
     }
   }
+
   var input: Value? { if case .write(_, let value) = self { .text(value) } else { nil } }
+
   var description: String {
     switch self {
     case .read(let key): "read \(key)"
@@ -33,11 +38,12 @@ enum KeyValueRequest: ClientRequest, CustomStringConvertible {
   }
 }
 
-/// A write as an entry of a log.
+/// A log entry that records one write.
 struct Entry: Equatable, Sendable, CustomStringConvertible {
   var key: String
   var value: String
-  /// The number of the operation that wrote it; nil if the log does not tell equal writes apart.
+  /// The number of the client operation that wrote it, or nil if the log doesn't distinguish identical
+  /// writes.
   var call: Int?
   var text: String { "\(key)=\(value)" }
   var description: String { text }

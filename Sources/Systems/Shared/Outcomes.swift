@@ -1,26 +1,28 @@
 import Engine
 
-/// Counts the requests that succeeded and those that failed, for cards and charts.
+/// Counts successful and failed requests, for display on node cards and charts.
 struct Outcomes: Sendable {
+  private static let maxRecentCount = 20
+
   private(set) var served = 0
   private(set) var failed = 0
   private(set) var servedEachSecond = EachSecond()
   private(set) var failedEachSecond = EachSecond()
-  /// Whether each of the last requests succeeded, oldest first.
+  /// Whether each recent request succeeded, oldest first.
   private(set) var recent: [Bool] = []
 
-  /// The last requests as a strip of marks.
+  /// The recent requests as a strip chart: 100% for a success and 0% for a failure.
   var strip: Value { recent.isEmpty ? .none : .list(recent.map { .percent(ppm: $0 ? 1_000_000 : 0) }) }
 
-  mutating func count(isServed: Bool, at time: Instant) {
-    if isServed {
+  mutating func count(isServed succeeded: Bool, at time: Instant) {
+    if succeeded {
       served += 1
       servedEachSecond.count(at: time.microseconds)
     } else {
       failed += 1
       failedEachSecond.count(at: time.microseconds)
     }
-    recent.append(isServed)
-    if recent.count > 20 { recent.removeFirst() }
+    recent.append(succeeded)
+    if recent.count > Self.maxRecentCount { recent.removeFirst() }
   }
 }

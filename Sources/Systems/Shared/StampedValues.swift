@@ -1,7 +1,6 @@
 import Engine
 
-/// Decides which of two values of a key is newer: the one with the larger number, and of equal numbers the
-/// one of the later node.
+/// A timestamp that orders the writes to a key. The higher number wins, and the node ID breaks ties.
 struct Stamp: Comparable, Sendable {
   var number = 0
   var node = NodeID(0)
@@ -9,74 +8,77 @@ struct Stamp: Comparable, Sendable {
   var value: Value { .list([.int(number), .node(node)]) }
 }
 
-/// A value with its stamp. Before the first write of a key, the value is nil and the number is 0.
+/// A value and its timestamp. A key that was never written has a nil value and stamp number 0.
 struct StampedValue: Equatable, Sendable, Readable, CustomStringConvertible {
   let key: String
   var value: String?
   var stamp = Stamp()
-  /// The number of the operation that wrote it. The protocols do not use it; checks do.
+  /// The number of the client operation that wrote it. Only the checkers use it, never the protocols.
   var call: Int?
   var description: String { "\(key)=\(value ?? "-")" }
   var fields: [Field] { [Field(name: key, value: value.map(Value.text) ?? .none)] }
 }
 
-/// The disk of a replica that keeps the newest value of each key.
+/// The disk of a last-writer-wins replica, which stores the newest value of each key.
 struct StampedDisk: Sendable, Readable {
-  /// One value for each key, ordered by key.
+  /// One value per key, sorted by key.
   private(set) var values: [StampedValue] = []
-  /// The numbers of the writes that clients asked this replica for. A copy of a request must not write a
-  /// second time.
+  /// The operation numbers of the writes that clients sent to this replica, used to drop duplicates.
   private var taken: Set<Int> = []
 
   func value(of key: String) -> StampedValue {
     values.first { $0.key == key } ?? StampedValue(key: key)
   }
-  /// Returns false if the replica has got this request before.
+
+  /// Records a request's operation number. Returns false if the request is a duplicate.
   mutating func takeRequest(_ number: Int) -> Bool { taken.insert(number).inserted }
-  /// Keeps the value if it is newer than the one of its key. Returns false if it is not.
+
+  /// Stores the value if it's newer than its key's current one, and returns whether it was stored.
   mutating func merge(_ value: StampedValue) -> Bool { values.merge(value) }
 
-  /// Whether no stamp belongs to two values.
+  /// Returns whether every timestamp of a key identifies the same value on all disks.
   static func agree(_ disks: [StampedDisk]) -> Bool {
-    let all = disks.flatMap(\.values)
-    return all.allSatisfy { mine in
-      all.allSatisfy { $0.key != mine.key || $0.stamp != mine.stamp || $0.value == mine.value }
+    let entries = disks.flatMap(\.values)
+    return entries.allSatisfy { entry in
+      entries.allSatisfy { $0.key != entry.key || $0.stamp != entry.stamp || $0.value == entry.value }
     }
   }
 
   var fields: [Field] {
-    values.map { held in
-      let value = held.value.map(Value.text) ?? .none
-      return Field(name: held.key, value: .list([value, .text("stamp"), held.stamp.value]))
+    values.map { entry in
+      let value = entry.value.map(Value.text) ?? .none
+      return Field(name: entry.key, value: .list([value, .text("stamp"), entry.stamp.value]))
     }
   }
 }
 
 extension [StampedValue] {
-  /// Adds a value, or replaces one of its key with a smaller stamp. Returns false if that is not smaller.
+  /// Inserts the value, or replaces an older value of the same key, in an array sorted by key. Returns false
+  /// if the existing value is at least as new.
   @discardableResult
   mutating func merge(_ value: StampedValue) -> Bool {
-    let place = firstIndex { $0.key >= value.key } ?? count
-    guard place < count, self[place].key == value.key else {
-      insert(value, at: place)
+    let index = firstIndex { $0.key >= value.key } ?? count
+    guard index < count, self[index].key == value.key else {
+      insert(value, at: index)
       return true
     }
-    guard self[place].stamp < value.stamp else { return false }
-    self[place] = value
+    guard self[index].stamp < value.stamp else { return false }
+    self[index] = value
     return true
   }
-  /// Removes the value that another node holds now, or has replaced by a newer one.
+
+  /// Removes the key's entry if it's no newer than `value`, which another node has confirmed storing.
   mutating func remove(confirmed value: StampedValue) {
     removeAll { $0.key == value.key && $0.stamp <= value.stamp }
   }
 }
 
-/// What replicas with stamped values say to each other.
+/// The messages of the protocols that replicate timestamped values.
 enum ReplicaMessage: NamedKinds {
-  /// Asks what the receiver holds, for the operation of that number.
+  /// Asks for the receiver's value of a key on behalf of client operation `op`.
   case query(key: String, op: Int)
   case response(StampedValue, op: Int)
   case store(StampedValue)
-  /// The sender holds this value, or a newer one.
+  /// Confirms that the sender holds this value or a newer one.
   case stored(StampedValue)
 }

@@ -1,25 +1,28 @@
-/// The workers of a server, each with what it works on.
+/// A server's workers and the job that each one is running. The pool grows on demand.
 struct Workers<Job: Sendable>: Sendable {
-  /// Nil for a worker who rests.
+  /// Each worker's job, or nil if the worker is idle.
   private var jobs: [Job?] = []
   private(set) var working = 0
 
-  /// What is worked on, in the order of the workers.
+  /// The running jobs, in worker order.
   var current: [Job] { jobs.compactMap { $0 } }
-  /// Gives a job to the first worker who rests, or to a new one. Returns the number of the worker.
+
+  /// Assigns a job to the first idle worker, adding one if necessary, and returns the worker's index.
   mutating func begin(_ job: Job) -> Int {
     working += 1
-    if let free = jobs.firstIndex(where: { $0 == nil }) {
-      jobs[free] = job
-      return free
+    if let idleWorker = jobs.firstIndex(where: { $0 == nil }) {
+      jobs[idleWorker] = job
+      return idleWorker
     }
     jobs.append(job)
     return jobs.count - 1
   }
-  /// Returns the job that a worker has done; nil if it had none.
+
+  /// Marks a worker as idle and returns the job it was running, or nil if it had none.
   mutating func finish(_ worker: Int) -> Job? {
     guard jobs.indices.contains(worker), let job = jobs[worker] else { return nil }
-    (jobs[worker], working) = (nil, working - 1)
+    jobs[worker] = nil
+    working -= 1
     return job
   }
 }

@@ -3,38 +3,43 @@ import Testing
 
 @testable import Systems
 
-/// The law of Shapiro et al. 2011: states that are merged in any order, and any number of times, are equal.
+/// Checks the convergence property of Shapiro et al. 2011: merging states in any order, any number of times,
+/// gives the same result.
 @Suite struct ConvergentTypesTests {
   private static let replicas = (0..<3).map(NodeID.init)
 
-  /// Copies of one state that were changed apart, and now and then merged.
+  /// Returns three replicas of a state after random independent changes and occasional merges.
   private func copies<State: Convergent>(
     of start: State, seed: UInt64, _ change: (inout State, NodeID, inout Random) -> Void
   ) -> [State] {
     var random = Random(seed: seed, stream: "changes")
     var copies = Self.replicas.map { _ in start }
     for _ in 0..<12 {
-      let place = Int(random.below(3))
-      change(&copies[place], Self.replicas[place], &random)
-      if Int(random.below(3)) == 0 { copies[Int(random.below(3))].merge(copies[place]) }
+      let index = Int(random.below(3))
+      change(&copies[index], Self.replicas[index], &random)
+      if Int(random.below(3)) == 0 { copies[Int(random.below(3))].merge(copies[index]) }
     }
     return copies
   }
+
   private func merged<State: Convergent>(_ states: State...) -> State {
-    var whole = states[0]
-    for state in states.dropFirst() { whole.merge(state) }
-    return whole
+    var result = states[0]
+    for state in states.dropFirst() { result.merge(state) }
+    return result
   }
+
   private func checkLaws<State: Convergent>(
     of start: State, _ change: (inout State, NodeID, inout Random) -> Void
   ) {
     for seed in UInt64(0)..<200 {
-      let all = copies(of: start, seed: seed, change)
-      let (a, b, c) = (all[0], all[1], all[2])
+      let states = copies(of: start, seed: seed, change)
+      let a = states[0]
+      let b = states[1]
+      let c = states[2]
       #expect(merged(a, b) == merged(b, a), "commutative, seed \(seed)")
       #expect(merged(merged(a, b), c) == merged(a, merged(b, c)), "associative, seed \(seed)")
       #expect(merged(a, a) == a, "idempotent, seed \(seed)")
-      // Any order, with repetitions.
+      // Neither order nor repetition matters.
       #expect(merged(c, a, c, b, a) == merged(b, c, a), "seed \(seed)")
     }
   }
@@ -45,7 +50,7 @@ import Testing
       if Int(random.below(2)) == 0 { counter.increment(at: replica) } else { counter.decrement(at: replica) }
     }
     checkLaws(of: LWWSet()) { set, replica, random in
-      // Few times and few items, so that there are ties.
+      // Use few distinct times and items, to provoke ties.
       let time = Instant(microseconds: Int64(Int(random.below(4))))
       let item = ["milk", "bread"][Int(random.below(2))]
       set.apply(.init(item: item, time: time, node: replica, isThere: Int(random.below(2)) == 0))
@@ -57,21 +62,21 @@ import Testing
   }
 
   @Test func `an or-set keeps an item that is added while another replica removes it`() {
-    var one = ORSet()
-    one.add("milk", at: NodeID(0))
-    var other = one
-    one.remove("milk")
-    other.add("milk", at: NodeID(1))
-    #expect(merged(one, other).items == ["milk"])
-    // A removal that has seen both additions takes the item away.
-    var both = merged(one, other)
+    var first = ORSet()
+    first.add("milk", at: NodeID(0))
+    var second = first
+    first.remove("milk")
+    second.add("milk", at: NodeID(1))
+    #expect(merged(first, second).items == ["milk"])
+    // A removal that has observed both additions removes the item.
+    var both = merged(first, second)
     both.remove("milk")
-    #expect(merged(other, both).items.isEmpty)
+    #expect(merged(second, both).items.isEmpty)
   }
 
-  @Test func `in an lww-set the larger time wins, and of equal times the later replica`() {
-    func change(_ time: Int64, _ node: Int, _ isThere: Bool) -> LWWSet.Change {
-      .init(item: "milk", time: Instant(microseconds: time), node: NodeID(node), isThere: isThere)
+  @Test func `in an lww-set, the later timestamp wins and the node ID breaks ties`() {
+    func change(_ time: Int64, _ node: Int, _ isPresent: Bool) -> LWWSet.Change {
+      .init(item: "milk", time: Instant(microseconds: time), node: NodeID(node), isThere: isPresent)
     }
     for (first, second, items) in [
       (change(5, 0, true), change(4, 1, false), ["milk"]), (change(5, 0, true), change(5, 1, false), []),
@@ -83,12 +88,12 @@ import Testing
     }
   }
 
-  @Test func `a pn-counter is what was added less what was taken away, and can fall below zero`() {
-    var one = PNCounter(replicas: 3)
-    one.increment(at: NodeID(0))
-    var other = one
-    one.decrement(at: NodeID(0))
-    other.decrement(at: NodeID(1))
-    #expect(merged(one, other).value == -1)
+  @Test func `a pn-counter equals increments minus decrements, and can go negative`() {
+    var first = PNCounter(replicas: 3)
+    first.increment(at: NodeID(0))
+    var second = first
+    first.decrement(at: NodeID(0))
+    second.decrement(at: NodeID(1))
+    #expect(merged(first, second).value == -1)
   }
 }

@@ -6,41 +6,44 @@ import Wording
 
 @testable import Systems
 
-/// The rules of the Dynamo paper, one by one. Nodes are 10 ms apart; mia asks A, tom asks D. The homes of the
-/// cart named cart are A, E and C, and the ring goes on with D and B.
+/// Tests `Dynamo` against the paper. Nodes are 10 ms apart; mia uses A, and tom uses D. The key `cart` has
+/// the homes A, E and C, followed on the ring by D and B.
 @Suite struct DynamoTests {
   private func world(_ script: String, until end: String = "10s") throws -> any World {
     try play("dynamo", seed: 19, script, until: end)
   }
+
+  /// Returns an operation's output, `-` if it succeeded without one, or else its status.
   private func answer(_ number: Int, of world: any World) throws -> String {
     let operation = try #require(world.history.first { $0.number == number }, "\(world.story)")
     return operation.status == .ok ? operation.output?.description ?? "-" : "\(operation.status)"
   }
+
   private func carts(_ world: any World) -> [String] {
     ["A", "B", "C", "D", "E"].map { world.field($0, "cart")?.description ?? "-" }
   }
 
   // MARK: The ring (4.2, 4.3)
 
-  @Test func `a cart lies on the first N different nodes that follow on its name`() throws {
+  @Test func `a cart is stored on the first N distinct nodes after its key`() throws {
     let world = try world("1s op tom add cart pen", until: "5s")
     #expect(carts(world) == ["pen", "-", "pen", "-", "pen"], "\(world.story)")
     #expect(world.rows(of: "hints") == [])
   }
 
-  @Test(.long) func `a node that leaves the ring gives away its keys, and no other key moves`() {
+  @Test(.long) func `when a node leaves the ring, only its own keys move`() {
     let nodes = (0..<10).map(NodeID.init)
-    let all = HashRing(nodes: nodes, virtualNodes: 64)
-    let fewer = HashRing(nodes: Array(nodes.dropLast()), virtualNodes: 64)
-    var moved = 0
+    let fullRing = HashRing(nodes: nodes, virtualNodes: 64)
+    let smallerRing = HashRing(nodes: Array(nodes.dropLast()), virtualNodes: 64)
+    var movedCount = 0
     for key in (0..<2_000).map({ "key \($0)" }) {
-      let before = all.nodes(after: key)
-      let after = fewer.nodes(after: key)
+      let before = fullRing.nodes(after: key)
+      let after = smallerRing.nodes(after: key)
       #expect(before.filter { $0 != nodes[9] } == after)
-      if before[0] != after[0] { moved += 1 }
+      if before[0] != after[0] { movedCount += 1 }
     }
-    // One tenth of the keys, as far as 64 virtual nodes make the parts equal.
-    #expect((100...320).contains(moved), "\(moved) of 2000")
+    // About a tenth of the keys, within the imbalance that 64 virtual nodes leave.
+    #expect((100...320).contains(movedCount), "\(movedCount) of 2000")
   }
 
   // MARK: A sloppy quorum, and hinted handoff (4.5, 4.6)
@@ -52,7 +55,7 @@ import Wording
 
     """
 
-  @Test func `a node that is no home stands in for one that does not answer, and keeps a hint`() throws {
+  @Test func `another node substitutes for an unreachable home and stores a hint`() throws {
     let world = try world(cut, until: "5s")
     #expect(try answer(1, of: world) == "-", "\(world.story)")
     #expect(carts(world) == ["book+pen", "book+pen", "pen", "-", "pen"])
@@ -60,13 +63,13 @@ import Wording
     #expect(world.rows(of: "hints")?.count == 1)
   }
 
-  @Test func `the stand-in hands the cart over when the home is back, and forgets it`() throws {
+  @Test func `the substitute hands off the cart and deletes it once the home is reachable`() throws {
     let world = try world(cut + "5s heal", until: "8s")
     #expect(carts(world) == ["book+pen", "-", "book+pen", "-", "book+pen"], "\(world.story)")
     #expect(world.rows(of: "hints") == [])
   }
 
-  @Test func `without stand-ins, a side with one home takes no write`() throws {
+  @Test func `without handoff, a side with only one home can't accept writes`() throws {
     let world = try world("set handoff off\n" + cut, until: "5s")
     #expect(try answer(1, of: world) == "timeout", "\(world.story)")
     #expect(world.rows(of: "hints") == [])
@@ -82,23 +85,23 @@ import Wording
     """
 
   @Test
-  func `versions whose writers did not know of each other stay side by side, and a reader gets the union`()
+  func `concurrent versions become siblings, and a read returns their union`()
     throws
   {
     let world = try world(cut + both + "9s op tom read cart", until: "11s")
     #expect(world.field("A", "cart") == .text("book"), "\(world.story)")
     #expect(world.field("A", "siblings") == .text("or lamp+pen"))
-    #expect(try answer(4, of: world) == "[book lamp pen]", "what Mia took out is back")
+    #expect(try answer(4, of: world) == "[book lamp pen]", "the pen that mia removed reappears")
     #expect(world.rows(of: "siblings")?.count == 6 && world.rows(of: "lost_acked") == [])
   }
 
-  @Test func `the next write replaces all versions that its writer has read`() throws {
+  @Test func `a write supersedes every version that its client has read`() throws {
     let world = try world(cut + both + "9s op tom remove cart pen", until: "12s")
     #expect(carts(world) == ["book+lamp", "-", "book+lamp", "-", "book+lamp"], "\(world.story)")
   }
 
-  @Test func `a read brings a home up to date that told an old version`() throws {
-    // C misses the book, and A alone would hand it over a minute later.
+  @Test func `read repair updates a home that returned a stale version`() throws {
+    // C misses the book, and the long retry interval keeps A from handing it off in time.
     let script = """
       set retry 10s
       1s op mia add cart pen
@@ -107,21 +110,21 @@ import Wording
       4s restore A>C
       5s cut D>E
       """
-    let old = try world(script, until: "6s")
-    #expect(old.field("C", "cart") == .text("pen"), "\(old.story)")
-    let read = try world(script + "\n6s op tom read cart", until: "7s")
-    #expect(read.field("C", "cart") == .text("book+pen"), "\(read.story)")
+    let beforeRead = try world(script, until: "6s")
+    #expect(beforeRead.field("C", "cart") == .text("pen"), "\(beforeRead.story)")
+    let afterRead = try world(script + "\n6s op tom read cart", until: "7s")
+    #expect(afterRead.field("C", "cart") == .text("book+pen"), "\(afterRead.story)")
   }
 
-  @Test func `a write without a context replaces nothing, so nothing can be removed`() throws {
+  @Test func `a write without a context supersedes nothing, so items can't be removed`() throws {
     let script = "1s op mia add cart pen\n2s op mia remove cart pen\n3s op mia read cart"
     #expect(try answer(2, of: world(script)) == "[]")
-    let careless = try world("set context off\n" + script)
-    #expect(try answer(2, of: careless) == "[pen]", "\(careless.story)")
-    #expect(careless.field("A", "siblings") == .text("or nothing"))
+    let withoutContext = try world("set context off\n" + script)
+    #expect(try answer(2, of: withoutContext) == "[pen]", "\(withoutContext.story)")
+    #expect(withoutContext.field("A", "siblings") == .text("or nothing"))
   }
 
-  @Test func `a request that comes twice writes once`() throws {
+  @Test func `a duplicated write is applied once`() throws {
     let world = try world("link mia>A dup 100%\n1s op mia add cart pen")
     #expect(world.field("A", "clocks") == .list([.text("[1 0 0 0 0]")]), "\(world.story)")
   }
@@ -140,22 +143,22 @@ import Wording
   }
 
   @Test(.long)
-  func `faults lose no write with an ok, and in the end the homes of a cart hold the same versions`()
+  func `under faults, no acknowledged write is lost and a cart's homes converge`()
     throws
   {
     #expect(try violations([], seeds: 0..<12) == [], "netsplit chaos dynamo --seeds 0...11")
     #expect(try violations([("handoff", .bool(false))], seeds: 0..<6) == [], "--set handoff=off")
   }
 
-  @Test func `with stand-ins, each write is taken while its node reaches one other; without, many are not`()
+  @Test func `with handoff, any two connected nodes accept every write, and without it many fail`()
     throws
   {
-    func refused(_ handoff: Bool) throws -> Int {
-      let script = "set handoff \(handoff ? "on" : "off")\n1s partition A B mia | C D E tom\n"
+    func failedWriteCount(_ usesHandoff: Bool) throws -> Int {
+      let script = "set handoff \(usesHandoff ? "on" : "off")\n1s partition A B mia | C D E tom\n"
       let writes = (0..<20).map { "\(2 + $0)s op mia add cart\($0) pen" }.joined(separator: "\n")
       return try world(script + writes, until: "30s").history.count { $0.status != .ok }
     }
-    #expect(try refused(true) == 0)
-    #expect(try refused(false) > 5)
+    #expect(try failedWriteCount(true) == 0)
+    #expect(try failedWriteCount(false) > 5)
   }
 }

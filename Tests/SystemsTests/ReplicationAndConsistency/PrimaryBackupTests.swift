@@ -5,28 +5,31 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of `PrimaryBackup`'s header, one by one. n1 and n2 are 20 ms apart, user has 20 ms to each.
+/// Tests the behavior documented on `PrimaryBackup`. n1, n2 and the user are all 20 ms apart.
 @Suite struct PrimaryBackupTests {
   private func world(_ script: String, until end: String = "10s") throws -> any World {
     try play("primary-backup", seed: 17, script, until: end)
   }
+
   private func log(_ node: String, _ world: any World) -> String {
     world.field(node, "log")?.description ?? "-"
   }
+
   private func latency(_ number: Int, of world: any World) throws -> Duration {
     try #require(world.history[number].returned, "\(world.story)") - world.history[number].invoked
   }
+
   private func broken(_ world: any World) -> [String] {
     RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
   }
 
-  @Test func `with sync, a write is ok when both hold it`() throws {
+  @Test func `with sync, a write is acknowledged once both nodes have it`() throws {
     let world = try world("1s op n1 add ana")
     #expect(try latency(0, of: world) == .milliseconds(40))
     #expect(log("n1", world) == "[ana]" && log("n2", world) == "[ana]", "\(world.story)")
   }
 
-  @Test func `with async, a write is ok at once, and the backup gets it later with others`() throws {
+  @Test func `with async, a write is acknowledged immediately and replicated later in a batch`() throws {
     let script = "set mode async\n1s op n1 add ana\n1400ms op n1 add ben"
     let before = try world(script, until: "1519ms")
     let after = try world(script, until: "1520ms")
@@ -37,27 +40,27 @@ import Wording
   private let takeover =
     "1s op n1 add ana\n1600ms op n1 add ben\n1700ms crash n1\n2700ms op n2 promote\n"
 
-  @Test func `with async, what was not copied yet is lost when the backup takes over`() throws {
+  @Test func `with async, a failover loses the writes that weren't replicated yet`() throws {
     let world = try world("set mode async\n" + takeover + "4s restart n1")
     #expect(log("n1", world) == "[ana]" && log("n2", world) == "[ana]", "\(world.story)")
     #expect(world.history.prefix(2).allSatisfy { $0.isAcknowledged })
     #expect(broken(world) == ["no acknowledged write is lost"])
   }
 
-  @Test func `with sync, nothing is lost, and the old primary follows when it is back`() throws {
+  @Test func `with sync, a failover loses nothing, and the old primary rejoins as the backup`() throws {
     let world = try world(takeover + "3s op n2 add cem\n4s restart n1\n5s op n2 add dia")
     #expect(log("n1", world) == "[ana ben cem dia]" && log("n2", world) == "[ana ben cem dia]")
     #expect(world.field("n1", "role") == .text("backup") && broken(world) == [], "\(world.story)")
   }
 
-  @Test func `with sync, nobody can write while the backup is down`() throws {
+  @Test func `with sync, writes block while the backup is down`() throws {
     let script = "1s crash n2\n2s op n1 add ana\n5s restart n2"
     let before = try world(script, until: "4999ms")
     #expect(before.field("n1", "open") == .int(1) && before.history[0].status == .pending)
     #expect(try world(script).history[0].isAcknowledged)
   }
 
-  @Test func `a primary that was replaced while it lived can say ok to nothing`() throws {
+  @Test func `a deposed primary that is still running can't acknowledge writes`() throws {
     let world = try world(
       """
       1s op n1 add ana
@@ -72,8 +75,8 @@ import Wording
     #expect(world.history[2].status == .refused && broken(world) == [])
   }
 
-  @Test func `a node that may lack writes refuses to be promoted`() throws {
-    // n2 has taken over, and n1 has not heard that its copies are needed again.
+  @Test func `a backup that may be missing writes refuses promotion`() throws {
+    // n2 has taken over, and n1 never learns that the two are paired again.
     let script = """
       3900ms cut n2>n1 kind check
       4s restart n1
@@ -93,19 +96,19 @@ import Wording
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "primary-backup"), until: Instant(microseconds: 60_000_000),
       settings: [.set(parameter: "mode", to: .text(mode))])
-    return try (UInt64(0)..<40).reduce(into: []) { found, seed in
+    return try (UInt64(0)..<40).reduce(into: []) { guarantees, seed in
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      found.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+      guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
     }
   }
 
   @Test(.long)
-  func `with sync, no fault that it survives breaks a promise, whoever is promoted when`() throws {
+  func `with sync, the guarantees hold under random faults and promotions`() throws {
     #expect(try broken(mode: "sync") == [], "netsplit chaos primary-backup --seeds 0...39")
   }
 
-  @Test(.long) func `with async, acknowledged writes are lost`() throws {
-    let found = try broken(mode: "async")
-    #expect(found.contains("no acknowledged write is lost"), "--set mode=async: \(found)")
+  @Test(.long) func `with async, chaos finds lost acknowledged writes`() throws {
+    let guarantees = try broken(mode: "async")
+    #expect(guarantees.contains("no acknowledged write is lost"), "--set mode=async: \(guarantees)")
   }
 }

@@ -5,31 +5,35 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of the papers that `Register3` names, one by one. Replicas are 20 ms apart, clients have 1 ms to
-/// theirs: west asks n1, mid n2, east n3.
+/// Tests `Register3` against the papers it cites. Replicas are 20 ms apart, and each client is 1 ms from its
+/// replica: west uses n1, mid uses n2, and east uses n3.
 @Suite struct Register3Tests {
   private func world(_ script: String, until end: String = "10s") throws -> any World {
     try play("register-3", seed: 20, script, until: end)
   }
+
+  /// Returns an operation's output, `-` if it succeeded without one, or else its status.
   private func answer(_ number: Int, of world: any World) throws -> String {
     let operation = try #require(world.history.first { $0.number == number }, "\(world.story)")
     return operation.status == .ok ? operation.output?.description ?? "-" : "\(operation.status)"
   }
+
   private func latency(_ number: Int, of world: any World) throws -> Duration {
     let operation = world.history[number]
     return try #require(operation.returned) - operation.invoked
   }
+
   private func broken(_ world: any World) -> [String] {
     RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
   }
 
-  // MARK: By majority (Attiya, Bar-Noy, Dolev 1995; Lynch, Shvartsman 1997)
+  // MARK: Majority mode (Attiya, Bar-Noy, Dolev 1995; Lynch, Shvartsman 1997)
 
-  @Test func `a write asks a majority for the largest stamp, stores the next one at a majority, and is ok`()
+  @Test func `a write queries a majority, then stores the next timestamp on a majority`()
     throws
   {
     let world = try world("1s op west write seat free\n2s op east write seat taken")
-    // Two rounds of 40 ms between the replicas, and 2 ms for the client.
+    // Two 40 ms round trips between the replicas, plus 2 ms for the client.
     #expect(try latency(0, of: world) == .milliseconds(82) && latency(1, of: world) == .milliseconds(82))
     for node in ["n1", "n2", "n3"] {
       #expect(world.field(node, "values") == .list([.text("seat=taken")]))
@@ -38,7 +42,7 @@ import Wording
   }
 
   @Test
-  func `a read returns the newest value that a majority knows, though its own replica holds an older one`()
+  func `a read returns a majority's newest value even if the local replica is stale`()
     throws
   {
     let script = """
@@ -53,7 +57,7 @@ import Wording
     #expect(try answer(2, of: world(script)) == "taken")
   }
 
-  /// The write reaches n1 only. West reads it there, and east reads afterwards, from n2 and n3.
+  /// The second write only reaches n1. West reads from n1, and then east reads from n2 and n3.
   private let inversion = """
     1s op west write seat free
     2s cut n1>n3
@@ -64,17 +68,17 @@ import Wording
     """
 
   @Test
-  func `a read stores its value at a majority before it is answered, so no later read returns an older one`()
+  func `a read writes back before it returns, so no later read returns an older value`()
     throws
   {
     let world = try world(inversion, until: "9s")
     #expect(try answer(2, of: world) == "timeout" && answer(3, of: world) == "free", "\(world.story)")
     #expect(broken(world) == [])
-    let mended = try self.world(inversion + "\n8s heal\n9s op east read seat")
-    #expect(try answer(4, of: mended) == "taken" && broken(mended) == [])
+    let healed = try self.world(inversion + "\n8s heal\n9s op east read seat")
+    #expect(try answer(4, of: healed) == "taken" && broken(healed) == [])
   }
 
-  @Test func `without that, a later read returns an older value, and only the order of all answers shows it`()
+  @Test func `without write-back, a later read can go back in time, violating only linearizability`()
     throws
   {
     let world = try world("set write_back off\n" + inversion, until: "9s")
@@ -82,7 +86,7 @@ import Wording
     #expect(broken(world) == ["the operations on each key are linearizable"])
   }
 
-  @Test func `a write that comes twice is written once`() throws {
+  @Test func `a duplicated write is applied once`() throws {
     let script = """
       999ms link west>n1 dup 100%
       1s op west write seat free
@@ -99,7 +103,7 @@ import Wording
     7s op east write seat sold
     """
 
-  @Test func `in a partition the side of the majority is served, and the other gets no answer`() throws {
+  @Test func `during a partition, only the majority side gets responses`() throws {
     let world = try world(cut, until: "8900ms")
     #expect(try answer(1, of: world) == "-")
     #expect(try answer(2, of: world) == "timeout" && answer(3, of: world) == "timeout")
@@ -107,33 +111,37 @@ import Wording
     #expect(broken(world) == [])
   }
 
-  @Test func `a request without an answer may still be carried out after the repair`() throws {
+  @Test func `a request that timed out can still take effect after the partition heals`() throws {
     let world = try world(cut + "\n9s heal\n10s op west read seat", until: "12s")
     #expect(try answer(4, of: world) == "sold" && world.global("unanswered") == .int(0))
     #expect(broken(world) == [])
   }
 
-  // MARK: Alone (Gilbert, Lynch 2002)
+  // MARK: Local mode (Gilbert, Lynch 2002)
 
-  @Test func `a replica that answers alone does so at once, and may say what is no longer true`() throws {
+  @Test func `in local mode, a replica responds immediately and may return stale data`() throws {
     let world = try world("set mode local\n" + cut, until: "8s")
     #expect(try (0..<4).map { try answer($0, of: world) } == ["-", "-", "free", "-"])
     #expect(try (0..<4).allSatisfy { try latency($0, of: world) == .milliseconds(2) })
     #expect(broken(world).contains("no read misses a write that was acknowledged before it"))
   }
 
-  @Test func `after the repair the larger stamp stays, and of equal numbers that of the later replica`()
+  @Test func `after a partition heals, the highest timestamp wins and the node ID breaks ties`()
     throws
   {
-    let equal = try world("set mode local\n" + cut + "\n9s heal")
-    // Each side has written once since the cut: 2 n1 and 2 n3.
-    for node in ["n1", "n2", "n3"] { #expect(equal.field(node, "values") == .list([.text("seat=sold")])) }
-    let more = try world("set mode local\n" + cut + "\n5500ms op mid write seat held\n9s heal")
-    for node in ["n1", "n2", "n3"] { #expect(more.field(node, "values") == .list([.text("seat=held")])) }
-    #expect(broken(more).contains("no acknowledged write is lost"), "east was told ok, and wrote last")
+    let tied = try world("set mode local\n" + cut + "\n9s heal")
+    // Each side wrote once during the partition, with timestamps (2, n1) and (2, n3).
+    for node in ["n1", "n2", "n3"] { #expect(tied.field(node, "values") == .list([.text("seat=sold")])) }
+    let extraWrite = try world("set mode local\n" + cut + "\n5500ms op mid write seat held\n9s heal")
+    for node in ["n1", "n2", "n3"] {
+      #expect(extraWrite.field(node, "values") == .list([.text("seat=held")]))
+    }
+    #expect(
+      broken(extraWrite).contains("no acknowledged write is lost"),
+      "east's write was acknowledged and came last")
   }
 
-  @Test func `requests that wait for a majority are answered when the mode becomes local`() throws {
+  @Test func `switching to local mode completes the requests that are waiting for a majority`() throws {
     let world = try world(cut + "\n7500ms set mode local", until: "9s")
     #expect(try answer(3, of: world) == "-" && world.field("n3", "open") == .int(0), "\(world.story)")
   }
@@ -147,40 +155,42 @@ import Wording
   }
 
   @Test(.long)
-  func `alone, every request that reaches a running replica is answered, whatever the network does`()
+  func `in local mode, a running replica responds to every request it receives`()
     throws
   {
     let kinds = FaultKind.usual.filter { $0 != .duplicate }
     let chaos = try chaos([.set(parameter: "mode", to: .text("local"))], kinds: kinds)
-    var received = 0
+    var totalRequests = 0
     for seed in UInt64(0)..<20 {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let events = (0..<world.traceCount).map(world.traceEvent)
       let requests = events.count { $0.kind == .receive && ["read", "write"].contains($0.message?.kind) }
       #expect(events.count { $0.kind == .send && $0.message?.kind == "reply" } == requests, "seed \(seed)")
-      received += requests
+      totalRequests += requests
     }
-    #expect(received > 500)
+    #expect(totalRequests > 500)
   }
 
-  @Test(.long) func `alone, only what clients rely on is broken: the replicas agree again`() throws {
+  @Test(.long) func `in local mode, only client guarantees are violated, and the replicas converge`() throws {
     let chaos = try chaos([.set(parameter: "mode", to: .text("local"))])
-    var broken: Set<String> = []
+    var guarantees: Set<String> = []
     for seed in UInt64(0)..<30 {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      broken.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+      guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
     }
-    #expect(broken.isSubset(of: chaos.entry.schema.guarantees.historyGuarantees.map(\.promise)), "\(broken)")
-    #expect(broken.contains("the operations on each key are linearizable"))
+    #expect(
+      guarantees.isSubset(of: chaos.entry.schema.guarantees.historyGuarantees.map(\.promise)), "\(guarantees)"
+    )
+    #expect(guarantees.contains("the operations on each key are linearizable"))
   }
 
   @Test(.long)
-  func `the histories of a reader without a write-back have no order, and those of one with it have`()
+  func `histories are linearizable with write-back, but not without it`()
     throws
   {
-    let whole = try chaos([])
-    let mistaken = try chaos([.set(parameter: "write_back", to: .bool(false))])
-    func broken(_ chaos: Chaos) throws -> [String] {
+    let withWriteBack = try chaos([])
+    let withoutWriteBack = try chaos([.set(parameter: "write_back", to: .bool(false))])
+    func violatedGuarantees(_ chaos: Chaos) throws -> [String] {
       try (UInt64(0)..<60).flatMap { seed in
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         let verdict = RunVerdict(of: world, demandsProgress: true)
@@ -188,8 +198,8 @@ import Wording
         return verdict.violations.map(\.promise)
       }
     }
-    #expect(try broken(whole) == [], "netsplit chaos register-3 --seeds 0...59")
-    let found = try Set(broken(mistaken))
-    #expect(found == ["the operations on each key are linearizable"], "--set write_back=off")
+    #expect(try violatedGuarantees(withWriteBack) == [], "netsplit chaos register-3 --seeds 0...59")
+    let guarantees = try Set(violatedGuarantees(withoutWriteBack))
+    #expect(guarantees == ["the operations on each key are linearizable"], "--set write_back=off")
   }
 }

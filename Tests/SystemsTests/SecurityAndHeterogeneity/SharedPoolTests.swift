@@ -6,60 +6,71 @@ import Wording
 
 @testable import Systems
 
-/// The rules of `SharedPool`'s header. A run begins at 8 o'clock, and noon is at 4 s.
+/// Tests the behavior documented on `SharedPool`. A run starts at 8 a.m., so noon is at 4 s.
 @Suite struct SharedPoolTests {
   private func pool(_ settings: String..., until end: String = "12s") throws -> any World {
     try play("shared-pool", settings.map { "set \($0)" }.joined(separator: "\n"), until: end)
   }
-  /// The largest p99 of the shop until then, in milliseconds.
+
+  /// Returns the shop's highest p99 latency so far, in milliseconds.
   private func worst(_ world: any World) -> Int {
     if case .time(let time)? = world.global("shop_worst") { Int(time.inMicroseconds / 1_000) } else { -1 }
   }
+
   private func waiting(_ node: String, _ world: any World) -> Int {
     if case .int(let count)? = world.field(node, "waiting") { count } else { -1 }
   }
 
-  @Test func `first come, first served: a burst of one tenant makes all others wait`() throws {
+  @Test func `with FIFO, one tenant's burst delays all the others`() throws {
     let calm = try pool("policy fifo", "burst 0")
     let noisy = try pool("policy fifo")
     #expect(worst(calm) <= 70, "\(worst(calm))")
     #expect(worst(noisy) >= 10 * worst(calm), "\(worst(noisy))")
   }
-  @Test func `with fair queueing, the shop hardly notices the burst, and nobody's work is put off for ever`()
+
+  @Test func `with fair queuing, the burst barely affects the shop, and no tenant starves`()
     throws
   {
     let world = try pool("policy fair")
     #expect(worst(world) <= 120 && waiting("videos", world) == 0, "\(worst(world))")
   }
+
   @Test(.long)
-  func `a quota protects as well, but needs more servers, because idle ones help nobody`() throws {
-    let nine = try pool("policy quota")
-    let fifteen = try pool("policy quota", "servers 15")
-    #expect(worst(nine) > 120 && worst(fifteen) <= 120, "\(worst(nine)) \(worst(fifteen))")
+  func `quotas also protect the shop, but need more servers because idle ones go unused`() throws {
+    let nineServers = try pool("policy quota")
+    let fifteenServers = try pool("policy quota", "servers 15")
+    #expect(
+      worst(nineServers) > 120 && worst(fifteenServers) <= 120,
+      "\(worst(nineServers)) \(worst(fifteenServers))")
   }
-  @Test func `a tenant with three times the weight has three turns for one of another`() {
+
+  @Test func `a tenant with three times the weight gets three times as many turns`() {
     var settings = SharedPool()
     var pool = SharedPool.Pool(tenants: 3)
     settings.weight = 3
     settings.servers = 1
-    for number in 0..<100 { for tenant in 0..<3 { pool.take(number, of: NodeID(tenant)) } }
+    for number in 0..<100 {
+      for tenant in 0..<3 { pool.take(number, of: NodeID(tenant)) }
+    }
     var turns = [0, 0, 0]
     for _ in 0..<50 {
       if let server = pool.begin(settings), let job = pool.finish(server) { turns[job.sender.index] += 1 }
     }
     #expect(turns == [30, 10, 10])
   }
-  @Test func `who was idle has no claim to the turns of that time`() {
+
+  @Test func `an idle tenant doesn't accumulate credit`() {
     var settings = SharedPool()
     var pool = SharedPool.Pool(tenants: 2)
     settings.servers = 1
-    func next() -> Int? { pool.begin(settings).flatMap { pool.finish($0) }?.sender.index }
+    func serveNextTenant() -> Int? { pool.begin(settings).flatMap { pool.finish($0) }?.sender.index }
     for number in 0..<100 { pool.take(number, of: NodeID(0)) }
-    for _ in 0..<50 { #expect(next() == 0) }
+    for _ in 0..<50 { #expect(serveNextTenant() == 0) }
     for number in 0..<100 { pool.take(number, of: NodeID(1)) }
-    let turns = (0..<20).compactMap { _ in next() }
+    let turns = (0..<20).compactMap { _ in serveNextTenant() }
     #expect(turns.count { $0 == 0 } == 10, "\(turns)")
   }
+
   @Test func `with enough weight for the shop, six servers do the work of fifteen`() throws {
     let world = try pool("servers 6", "weight 5", until: "16s")
     #expect(worst(world) <= 120 && waiting("videos", world) == 0, "\(worst(world))")
@@ -73,12 +84,14 @@ import Wording
         .map { "seed \(seed): \($0.promise)" }
     }
   }
-  @Test(.long) func `no fault that it survives breaks a promise`() throws {
-    let found = try violations([], seeds: 0..<5)
-    #expect(found.isEmpty, "netsplit run shared-pool --seed N --faults N --until 55s: \(found)")
+
+  @Test(.long) func `the guarantees hold under every fault the system claims to survive`() throws {
+    let failures = try violations([], seeds: 0..<5)
+    #expect(failures.isEmpty, "netsplit run shared-pool --seed N --faults N --until 55s: \(failures)")
   }
-  @Test(.long) func `first come, first served breaks the promise to the shop at noon`() throws {
-    let found = try violations([.set(parameter: "policy", to: .text("fifo"))], seeds: 0..<1)
-    #expect(found == ["seed 0: the shop's p99 latency is under a second"])
+
+  @Test(.long) func `FIFO violates the shop's latency guarantee at noon`() throws {
+    let failures = try violations([.set(parameter: "policy", to: .text("fifo"))], seeds: 0..<1)
+    #expect(failures == ["seed 0: the shop's p99 latency is under a second"])
   }
 }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Systems
 
-/// The rules of Hystrix, with its defaults.
+/// Checks the breaker against Hystrix's rules and defaults.
 @Suite struct CircuitBreakerTests {
   private func call(_ breaker: inout CircuitBreaker, _ count: Int, ok: Bool, at second: Int64 = 0) {
     let now = second * 1_000_000
@@ -12,30 +12,35 @@ import Testing
   }
 
   @Test(arguments: [(0, 20), (30, 30)])
-  func `it opens at twenty calls or more, of which half have failed`(_ good: Int, _ bad: Int) {
+  func `the breaker opens once there are at least twenty calls and half have failed`(
+    _ successes: Int, _ failures: Int
+  ) {
     var breaker = CircuitBreaker()
-    call(&breaker, good, ok: true)
-    call(&breaker, bad - 1, ok: false)
+    call(&breaker, successes, ok: true)
+    call(&breaker, failures - 1, ok: false)
     #expect(breaker.state == .closed)
     call(&breaker, 1, ok: false)
     #expect(breaker.state == .open)
   }
-  @Test(arguments: [9, 10]) func `a failure counts for ten seconds`(_ second: Int) {
+
+  @Test(arguments: [9, 10]) func `a failure leaves the window after ten seconds`(_ second: Int) {
     var breaker = CircuitBreaker()
     call(&breaker, 19, ok: false)
     call(&breaker, 1, ok: false, at: Int64(second))
     #expect(breaker.state == (second == 9 ? .open : .closed))
   }
-  @Test func `after five seconds it admits one trial, and an older call does not decide that`() throws {
+
+  @Test func `after five seconds the breaker admits one trial, which an older call can't decide`() throws {
     var breaker = CircuitBreaker()
-    let older = breaker.admit(at: 0)
+    let olderPermit = breaker.admit(at: 0)
     call(&breaker, 20, ok: false)
     let admitted = [4_999_999, 5_000_000, 5_000_001].map { breaker.admit(at: $0) != nil }
     #expect(admitted == [false, true, false])
-    breaker.record(try #require(older), succeeded: true, at: 5_000_002)
+    breaker.record(try #require(olderPermit), succeeded: true, at: 5_000_002)
     #expect(breaker.state == .halfOpen)
   }
-  @Test func `a failed trial begins a new sleep, and a good one closes it with an empty window`() {
+
+  @Test func `a failed trial reopens the breaker, and a successful one closes and resets it`() {
     var breaker = CircuitBreaker()
     call(&breaker, 20, ok: false)
     call(&breaker, 1, ok: false, at: 5)

@@ -5,27 +5,27 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of `TokenRing`'s header.
+/// Tests the behavior documented on `TokenRing`.
 @Suite struct TokenRingTests {
   private static let system = "token-ring"
 
-  @Test func theTokenGoesAroundAndTheClientIsToldItsNumber() throws {
-    // Held for 200 ms, on its way for 10 ms.
+  @Test func `the token circulates, and the client gets its number`() throws {
+    // Each station holds the token for 200 ms, and passing it takes 10 ms.
     let world = try play(Self.system, "300ms op user use", until: "1s")
     #expect(
       ["n1", "n2", "n3"].map { world.field($0, "number") } == [.int(4), .int(5), .int(3)], "\(world.story)")
     #expect(world.history[0].output == .int(4))
   }
 
-  @Test func aTokenThatIsLostIsSentAgain() throws {
+  @Test func `a lost token is resent`() throws {
     let world = try play(Self.system, "100ms cut n1>n2\n900ms restore n1>n2", until: "1100ms")
     #expect(world.field("n2", "state") == .text("holds"), "\(world.story)")
   }
 
-  /// What the fault plans of 40 seeds break, each with the command that repeats it.
+  /// Returns the guarantees violated in 40 chaos runs, each with a command that reproduces it.
   private func violations(_ options: String = "", kinds: [FaultKind]? = nil, _ settings: [Command] = [])
     throws
-    -> [(promise: String, command: String)]
+    -> [(guarantee: String, command: String)]
   {
     let entry = try Catalog.netsplit.entry(named: Self.system)
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000), settings: settings, kinds: kinds)
@@ -37,18 +37,19 @@ import Wording
     }
   }
 
-  @Test(.long) func noFaultThatItSurvivesBreaksAPromise() throws {
-    let found = try violations()
-    #expect(found.isEmpty, "\(found)")
+  @Test(.long) func `the guarantees hold under every fault the system claims to survive`() throws {
+    let failures = try violations()
+    #expect(failures.isEmpty, "\(failures)")
   }
 
-  @Test(.long) func withoutTheCheckTwoStationsHoldTheToken() throws {
-    let found = try violations(" --set check=off", [.set(parameter: "check", to: .bool(false))])
-    #expect(found.contains { $0.promise == "at most one station holds the token" }, "\(found)")
+  @Test(.long) func `without the duplicate check, two stations can hold the token`() throws {
+    let failures = try violations(" --set check=off", [.set(parameter: "check", to: .bool(false))])
+    #expect(failures.contains { $0.guarantee == "at most one station holds the token" }, "\(failures)")
   }
 
-  @Test(.long) func aTokenThatIsLostWithItsDiskNeverArrivesAgain() throws {
-    let found = try violations(" --kinds wipe", kinds: [.wipe])
-    #expect(found.contains { $0.promise == "the token arrives somewhere at least every 5s" }, "\(found)")
+  @Test(.long) func `a token lost in a disk wipe never comes back`() throws {
+    let failures = try violations(" --kinds wipe", kinds: [.wipe])
+    #expect(
+      failures.contains { $0.guarantee == "the token arrives somewhere at least every 5s" }, "\(failures)")
   }
 }

@@ -6,10 +6,12 @@ import Wording
 
 @testable import Systems
 
-/// Designs of `Workshop` in the test of the lesson `design-your-own`.
+/// Runs `Workshop` designs through the scenario from the `design-your-own` lesson.
 @Suite struct WorkshopTests {
   private static let bank = "servers 2, balancer on, replicas 3, shards 2, auth on"
   private static let twoSides = "servers 2, balancer on, replicas 2, replication async"
+
+  /// A passing design for each brief.
   private static let designs = [
     "bank": bank, "chat": twoSides, "video": twoSides + ", cache on, auth on",
     "sensors": "servers 2, balancer on, queue on, auth on",
@@ -31,28 +33,31 @@ import Wording
       """
     return try play("workshop", seed: 44, script, until: "120s")
   }
+
   private func broken(_ brief: String, _ design: String) throws -> [String] {
     let rows = try #require(try test(brief, design).rows(of: "slos"))
     return rows.filter { $0[2] != .text("met") }.map(\.[0].description)
   }
 
   @Test(.long, arguments: Workshop.Brief.allCases.map(\.rawValue))
-  func `each brief has a design, and the designs of the other briefs fail it`(_ brief: String) throws {
-    for (owner, design) in Self.designs {
-      let broken = try broken(brief, design)
-      #expect(broken.isEmpty == (owner == brief), "the design for \(owner) breaks \(broken)")
+  func `each reference design passes its own brief and fails the others`(_ brief: String) throws {
+    for (intendedBrief, design) in Self.designs {
+      let missed = try broken(brief, design)
+      #expect(missed.isEmpty == (intendedBrief == brief), "the design for \(intendedBrief) misses \(missed)")
     }
   }
+
   @Test(
     .long,
     arguments: [
       ("servers 1", "availability"), ("balancer off", "availability"), ("replicas 2", "availability"),
       ("replication async", "consistency"), ("cache on", "consistency"), ("queue on", "consistency"),
       ("auth off", "security"),
-    ]) func `one wrong part breaks a promise of the bank`(_ change: String, _ promise: String) throws
+    ]) func `one wrong component makes the bank miss an SLO`(_ change: String, _ slo: String) throws
   {
-    #expect(try broken("bank", "\(Self.bank), \(change)").first == promise)
+    #expect(try broken("bank", "\(Self.bank), \(change)").first == slo)
   }
+
   @Test(
     .long,
     arguments: [
@@ -66,6 +71,7 @@ import Wording
   {
     #expect(try broken(brief, "servers 2, balancer on, auth on, \(parts)") == [])
   }
+
   @Test(
     .long,
     arguments: [
@@ -79,13 +85,14 @@ import Wording
   ) throws {
     #expect(try broken(brief, design).contains(missed))
   }
+
   @Test func `no SLO is met or missed before the test is over`() throws {
     let world = try play("workshop", "set bet nothing", until: "5s")
     #expect(world.column("result", of: "scorecard").prefix(3).allSatisfy { $0 == .text("pending") })
     #expect(world.global("verdict") == .text("pending"))
   }
 
-  /// Every combination of parts that a brief can afford.
+  /// Returns every combination of components within the brief's budget.
   private static func affordable(for brief: Workshop.Brief) -> [Workshop] {
     var designs = [Workshop()]
     func vary<Setting>(_ setting: WritableKeyPath<Workshop, Setting>, _ values: [Setting]) {
@@ -104,6 +111,7 @@ import Wording
     for part in [\Workshop.balancer, \.cache, \.breaker, \.queue, \.identity] { vary(part, [false, true]) }
     return designs.filter { $0.cost <= brief.budget }
   }
+
   private static func settings(of design: Workshop) -> String {
     let parts = [
       ("balancer", design.balancer), ("cache", design.cache), ("breaker", design.breaker),
@@ -112,6 +120,7 @@ import Wording
     let counts = "servers \(design.servers), replicas \(design.replicas), shards \(design.shards)"
     return "\(counts), replication \(design.copying)" + parts.filter(\.1).map { ", \($0.0) on" }.joined()
   }
+
   @Test(.enabled(if: isSweep), arguments: Workshop.Brief.allCases.map(\.rawValue))
   func `several architectures pass each brief, but most designs don't`(_ name: String) throws {
     let brief = try #require(Workshop.Brief(rawValue: name))
@@ -135,23 +144,27 @@ import Wording
   @Test func `a cache shows replies before their posts`() throws {
     #expect(try broken("chat", Self.twoSides + ", cache on") == ["consistency"])
   }
-  @Test func `without a queue, the alarm waits until the cut is over`() throws {
+
+  @Test func `without a queue, the alarm is delayed until the partition heals`() throws {
     let world = try test("sensors", "servers 2, balancer on")
     guard case .time(let delay) = world.column("measured", of: "slos")[1] else { throw CancellationError() }
     #expect(delay > .seconds(5))
   }
-  @Test(.long) func `a breaker spares most users the wait for stores that are cut off`() throws {
-    func waits(_ breaker: String) throws -> Int {
+
+  @Test(.long) func `a breaker saves most users from waiting for unreachable stores`() throws {
+    func slowRequestCount(_ breaker: String) throws -> Int {
       let run = try #require(try test("bank", "\(Self.bank), breaker \(breaker)") as? Simulation<Workshop>)
       return Workshop.Audit(run.machines).visits.count { $0.end - $0.begin >= 1_000_000 }
     }
-    #expect(try waits("on") * 2 < waits("off"))
+    #expect(try slowRequestCount("on") * 2 < slowRequestCount("off"))
   }
+
   @Test(.long) func `the report names overloaded stores as a cause`() throws {
     let causes = try test("video", Self.twoSides).column("target", of: "report")
     #expect(causes.contains { $0.description.hasSuffix("stores overloaded") })
   }
-  @Test(.long) func `the monkey strikes ten times, hits every machine, and each comes back`() throws {
+
+  @Test(.long) func `the monkey causes ten crashes, hits every machine, and they all restart`() throws {
     let world = try test("bank", Self.bank)
     let crashes = (world.rows(of: "faults") ?? []).filter {
       $0[0] == .text("crash") && $0[3] == .text("monkey")
@@ -159,12 +172,14 @@ import Wording
     #expect(crashes.count == 10 && Set(crashes.map { $0[1] }).count == 8)
     #expect(world.nodes.allSatisfy { $0.condition == .up })
   }
-  @Test func `a machine that a command has crashed stays down, whatever the monkey had planned`() throws {
+
+  @Test func `a machine crashed by a command stays down, whatever the monkey does`() throws {
     let before = try play("workshop", "set crashes on\n1s crash web1\n1s crash a1")
     let after = try play(
       "workshop", "set crashes on\n5s restart web1\n5s restart a1\n6s crash web1\n6s crash a1")
     for world in [before, after] { #expect(world.nodes.count { $0.condition == .down } == 2) }
   }
+
   @Test func `the design cannot change while it runs`() throws {
     var world = try play("workshop", until: "1s")
     #expect(throws: CommandError.fixedAfterStart(parameter: "shards")) {
@@ -177,17 +192,17 @@ import Wording
     arguments: [
       ("auth", Value.bool(true), true), ("replication", .text("async"), false), ("cache", .bool(true), false),
       ("queue", .bool(true), false),
-    ]) func `under random faults, only quorums without a shortcut keep the balances right`(
-      _ dial: String, _ value: Value, _ isSafe: Bool
+    ]) func `under random faults, balances are only correct with quorums and no cache or queue`(
+      _ setting: String, _ value: Value, _ isSafe: Bool
     ) throws
   {
-    let settings = [("servers", .int(2)), ("replicas", .int(3)), (dial, value)].map(Command.set)
+    let settings = [("servers", .int(2)), ("replicas", .int(3)), (setting, value)].map(Command.set)
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "workshop"), until: Instant(microseconds: 60_000_000),
       settings: settings, kinds: nil)
-    let failing = try (UInt64(0)..<5).filter { try chaos.failure(of: $0) != nil }
+    let failingSeeds = try (UInt64(0)..<5).filter { try chaos.failure(of: $0) != nil }
     #expect(
-      failing.isEmpty == isSafe,
-      "netsplit chaos workshop --set servers=2 --set replicas=3 --set \(dial)=\(value)")
+      failingSeeds.isEmpty == isSafe,
+      "netsplit chaos workshop --set servers=2 --set replicas=3 --set \(setting)=\(value)")
   }
 }

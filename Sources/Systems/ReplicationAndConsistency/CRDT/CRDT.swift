@@ -1,18 +1,21 @@
 import Engine
 
-/// Replicas that nobody coordinates become equal and right once the network is quiet, whatever it did before.
+/// Replicas that converge on the right value without coordination, however badly the network has behaved.
 ///
-/// Each replica answers its clients at once, and sends its state to the others every `interval`. The others
-/// merge it with their own, so that late, repeated and lost messages do no harm. There are likes and a cart.
-/// `type` says which of them is shown, and how it is kept: likes by `g-counter`, which takes none back, or
-/// `pn-counter`; a cart by `lww-set` or `or-set`. The other one is kept by `pn-counter` or `or-set`.
-/// With `type counter`, a replica sends only how many likes are new, and the others add them: the classic
-/// mistake. Then a message that comes twice counts twice, and one that is lost is missing for ever.
+/// Each replica responds to its clients immediately and sends its state to the others every `interval`. They
+/// merge it into their own, so delayed, duplicated and lost messages do no harm.
 ///
-/// `lww-set` promises only that all replicas become equal: a clock decides which change is the last.
+/// A replica holds a like counter and a shopping cart. `type` selects which one is displayed and how it's
+/// implemented: `g-counter` (no unlikes) or `pn-counter` for the likes, and `lww-set` or `or-set` for the
+/// cart. The hidden one is a `pn-counter` or an `or-set`. `lww-set` only guarantees convergence, because
+/// clocks decide which change wins.
+///
+/// With `type counter`, a replica sends just the number of new likes, and the others add it to their total.
+/// This is the classic mistake: a duplicated message counts twice, and a lost one is never made up for.
 ///
 /// The data types are in `ConvergentTypes.swift`.
 struct CRDT: System {
+  /// The replicated data types that a learner can choose from.
   enum DataType: String, CaseIterable, Sendable {
     case counter
     case gCounter = "g-counter"
@@ -22,10 +25,12 @@ struct CRDT: System {
 
     var isSet: Bool { self == .lwwSet || self == .orSet }
   }
+
   var type = DataType.pnCounter
   var interval = Duration.seconds(1)
 
   init() {}
+
   static let description = SystemDescription(
     name: "crdt", version: 1, title: "CRDTs",
     summary: "n1, n2 and n3 accept likes or cart items independently, then merge their states.",
@@ -40,13 +45,16 @@ struct CRDT: System {
       Client(name: "ann", near: "n1"), Client(name: "ben", near: "n2"), Client(name: "eve", near: "n3"),
     ],
     examples: ["like", "read", "unlike", "add milk", "remove milk"])
+
   static let latency = Duration.milliseconds(20)
+
   static let parameters: [Parameter<CRDT>] = [
     .choice("type", \.type, "the data type; switching types starts from empty"),
     .time(
       "interval", \.interval, .milliseconds(10)...(.seconds(60)),
       "how often a replica sends its state to the others"),
   ]
+
   static let metrics: [Metric<CRDT>] = [
     Metric("likes", .int, "likes minus unlikes", god: true) { run in
       .int(run.replicas.reduce(0) { $0 + ($1.disk?.likes ?? 0) })
@@ -56,6 +64,7 @@ struct CRDT: System {
       return .bool(values.allSatisfy { $0 == values.first })
     },
   ]
+
   static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same values") { servers in
       servers.allSatisfy { $0.disk.values == servers.first?.disk.values }
@@ -65,19 +74,21 @@ struct CRDT: System {
       return servers.allSatisfy { $0.disk.counter.value == .int(likes) }
     },
     Invariant("an item is present unless a remove observed its last add") { servers in
-      let gone = servers.flatMap(\.disk.removed)
-      let added = servers.flatMap(\.disk.added).filter { !gone.contains($0.tag) }
-      let items = Set(added.map(\.item)).sorted()
+      let removedTags = servers.flatMap(\.disk.removed)
+      let additions = servers.flatMap(\.disk.added).filter { !removedTags.contains($0.tag) }
+      let items = Set(additions.map(\.item)).sorted()
       return servers.allSatisfy { server in
         if case .orSet(let set) = server.disk.set { set.items == items } else { true }
       }
     },
   ]
+
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var server = Server(id: id, nodes: nodes, settings: self)
     if case .restart(let disk) = power, disk.type == type { server.disk = disk }
     return server
   }
+
   func adjust(_ node: inout Server) {
     if node.disk.type == type {
       node.settings = self
@@ -86,7 +97,7 @@ struct CRDT: System {
     }
   }
 
-  /// What a replica knows.
+  /// A replica's copy of the counter or the cart, in one of the available data types.
   enum State: Equatable, Sendable, CustomStringConvertible {
     case counter(Int)
     case gCounter(GCounter), pnCounter(PNCounter), lwwSet(LWWSet), orSet(ORSet)
@@ -101,6 +112,8 @@ struct CRDT: System {
         case .orSet: .orSet(ORSet())
         }
     }
+
+    /// What a client reads: the like count or the items.
     var value: Value {
       switch self {
       case .counter(let count): .int(count)
@@ -110,26 +123,29 @@ struct CRDT: System {
       case .orSet(let set): .list(set.items.map(Value.text))
       }
     }
-    /// Merges what another replica has sent. States of another type are old, and have no effect.
+
+    /// Merges another replica's state. A state of a different type predates a change of `type` and is
+    /// ignored.
     fileprivate mutating func merge(_ other: State) {
       switch (self, other) {
-      case (.counter(let mine), .counter(let new)): self = .counter(mine + new)  // the classic mistake
-      case (.gCounter(var mine), .gCounter(let theirs)):
-        mine.merge(theirs)
-        self = .gCounter(mine)
-      case (.pnCounter(var mine), .pnCounter(let theirs)):
-        mine.merge(theirs)
-        self = .pnCounter(mine)
-      case (.lwwSet(var mine), .lwwSet(let theirs)):
-        mine.merge(theirs)
-        self = .lwwSet(mine)
-      case (.orSet(var mine), .orSet(let theirs)):
-        mine.merge(theirs)
-        self = .orSet(mine)
+      case (.counter(let local), .counter(let delta)): self = .counter(local + delta)  // the classic mistake
+      case (.gCounter(var local), .gCounter(let remote)):
+        local.merge(remote)
+        self = .gCounter(local)
+      case (.pnCounter(var local), .pnCounter(let remote)):
+        local.merge(remote)
+        self = .pnCounter(local)
+      case (.lwwSet(var local), .lwwSet(let remote)):
+        local.merge(remote)
+        self = .lwwSet(local)
+      case (.orSet(var local), .orSet(let remote)):
+        local.merge(remote)
+        self = .orSet(local)
       default: break
       }
     }
-    /// The state as people read it; nothing where it is the value alone.
+
+    /// The internal state for display, or `.none` for a plain counter, which has nothing but its value.
     fileprivate var shown: Value {
       switch self {
       case .counter: .none
@@ -146,14 +162,17 @@ struct CRDT: System {
         .list(set.additions.map { .text("\($0)") })
       }
     }
+
     var description: String { "\(shown == .none ? value : shown)" }
   }
 }
 
 extension CRDT {
+  /// A client's request to read or change the likes or the cart.
   enum Request: ClientRequest {
     case like, unlike, read
     case add(String), remove(String)
+
     static var usages: [Usage] {
       [
         Usage("like", [], "adds a like"), Usage("unlike", [], "removes a like"),
@@ -162,6 +181,7 @@ extension CRDT {
         Usage("read", [], "returns the like count or the cart's contents"),
       ]
     }
+
     init?(words: [Word]) {
       switch words.map(\.text) {
       case ["like"]: self = .like
@@ -172,36 +192,45 @@ extension CRDT {
       default: return nil
       }
     }
+
     var effect: Operation.Effect { if case .read = self { .read } else { .none } }
     var key: String? { nil }
     var input: Value? { nil }
   }
 
+  /// One replica.
   struct Server: Node {
     typealias Request = CRDT.Request
+
     enum Message: NamedKinds {
       case update(Update)
     }
-    /// A state on its way; with `type counter`, only the likes that are new.
+
+    /// The state that a replica sends to its peers. With `type counter`, it contains only the new likes.
     struct Update: Sendable, CustomStringConvertible {
       let type: DataType
       let counter: State
       let set: State
+
       var description: String {
         if case .counter(let count) = counter { return "+\(count)" }
         return (type.isSet ? set : counter).shown.description
       }
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case send }
+
+    /// A replica's durable state. The inspector displays these property names.
     struct Disk: Sendable {
       fileprivate let type: DataType
       fileprivate var counter: State
       fileprivate var set: State
-      /// With `type counter`, the likes that the others have not been told of.
+      /// With `type counter`, the likes that haven't been sent to the other replicas yet.
       fileprivate var unsent = 0
-      /// The numbers of the operations that were carried out here. A copy of a request must not count again.
+      /// The numbers of the operations applied here, used to drop duplicate requests.
       fileprivate var taken: Set<Int> = []
-      // What was asked for here. The protocol does not use it; checks do.
+      // What clients requested at this replica. Only the invariants and metrics use these, never the
+      // protocol.
       fileprivate var likes = 0
       fileprivate var added: [ORSet.Addition] = []
       fileprivate var removed: [ORSet.Tag] = []
@@ -211,7 +240,8 @@ extension CRDT {
         counter = State(type.isSet ? .pnCounter : type, replicas: replicas)
         set = State(type.isSet ? type : .orSet, replicas: replicas)
       }
-      /// The state that people are shown.
+
+      /// The state that `type` selects for display.
       fileprivate var state: State { type.isSet ? set : counter }
       fileprivate var values: [Value] { [counter.value, set.value] }
     }
@@ -236,7 +266,9 @@ extension CRDT {
         $0.disk.state.shown
       },
     ]
+
     mutating func start(_ io: inout Effects<Self>) { io.setTimer(.send, after: settings.interval) }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       var counter = disk.counter
       if case .counter = counter {
@@ -247,28 +279,40 @@ extension CRDT {
         .update(Update(type: disk.type, counter: counter, set: disk.set)), to: nodes.filter { $0 != id })
       io.setTimer(.send, after: settings.interval)
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       guard case .update(let update) = message else { return }
-      let before = disk.state.value
+      let oldValue = disk.state.value
       disk.counter.merge(update.counter)
       disk.set.merge(update.set)
-      if disk.state.value != before { io.note("merges: \(before) becomes \(disk.state.value)") }
+      if disk.state.value != oldValue { io.note("merges: \(oldValue) becomes \(disk.state.value)") }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      if case .read = request { return io.reply(disk.state.value, to: call) }
-      guard !disk.taken.contains(call.number) else { return io.reply(.none, to: call) }
+      if case .read = request {
+        io.reply(disk.state.value, to: call)
+        return
+      }
+      guard !disk.taken.contains(call.number) else {
+        io.reply(.none, to: call)
+        return
+      }
       guard carryOut(request, at: io.clock) else {
-        return io.reply(.text("a \(settings.type.rawValue) can't be decremented"), to: call, .refused)
+        io.reply(.text("a \(settings.type.rawValue) can't be decremented"), to: call, .refused)
+        return
       }
       disk.taken.insert(call.number)
       io.reply(.none, to: call)
     }
-    /// Changes the likes or the cart. Returns false if its type has no such change.
+
+    /// Applies a request to the likes or the cart. Returns false if the data type doesn't support it.
     private mutating func carryOut(_ request: Request, at time: Instant) -> Bool {
-      let isAboutLikes =
-        if case .like = request { true } else if case .unlike = request { true } else { false }
-      switch (request, isAboutLikes ? disk.counter : disk.set) {
+      let target =
+        switch request {
+        case .like, .unlike: disk.counter
+        case .add, .remove, .read: disk.set
+        }
+      switch (request, target) {
       case (.like, .counter(let count)):
         disk.counter = .counter(count + 1)
         disk.unsent += 1
@@ -282,8 +326,8 @@ extension CRDT {
         counter.decrement(at: id)
         disk.counter = .pnCounter(counter)
       case (.add(let item), .lwwSet(var set)), (.remove(let item), .lwwSet(var set)):
-        let isThere = if case .add = request { true } else { false }
-        set.apply(LWWSet.Change(item: item, time: time, node: id, isThere: isThere))
+        let isAddition = if case .add = request { true } else { false }
+        set.apply(LWWSet.Change(item: item, time: time, node: id, isThere: isAddition))
         disk.set = .lwwSet(set)
       case (.add(let item), .orSet(var set)):
         set.add(item, at: id)

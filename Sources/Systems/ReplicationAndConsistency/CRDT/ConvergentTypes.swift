@@ -1,15 +1,15 @@
 import Engine
 
-/// State whose copies become equal by merging, in whatever order and however often they are merged.
+/// A state-based CRDT: replicas converge no matter how often, or in what order, they merge.
 ///
-/// `merge` gives the least state that contains both: it is commutative, associative and idempotent.
+/// `merge` computes the least upper bound of two states, so it's commutative, associative and idempotent.
 /// Source: Shapiro, Preguiça, Baquero & Zawirski, Conflict-free Replicated Data Types, SSS 2011. The types
-/// below are in their report INRIA RR-7506, sections 3.1 and 3.3.
+/// below are from their report INRIA RR-7506, §3.1 and §3.3.
 protocol Convergent: Hashable, Sendable {
   mutating func merge(_ other: Self)
 }
 
-/// A counter that only grows: each replica has a number of its own, and only that replica changes it.
+/// A grow-only counter. It has one count per replica, and each replica increments only its own.
 struct GCounter: Convergent {
   private(set) var counts: [Int]
   init(replicas: Int) { counts = Array(repeating: 0, count: replicas) }
@@ -18,98 +18,101 @@ struct GCounter: Convergent {
   mutating func merge(_ other: GCounter) { counts = zip(counts, other.counts).map(max) }
 }
 
-/// A counter that can also fall: one `GCounter` for what was added, and one for what was taken away.
+/// A counter that also supports decrements, built from one `GCounter` for increments and one for decrements.
 struct PNCounter: Convergent {
   private(set) var added: GCounter
   private(set) var removed: GCounter
+
   init(replicas: Int) {
     added = GCounter(replicas: replicas)
     removed = GCounter(replicas: replicas)
   }
+
   var value: Int { added.value - removed.value }
   mutating func increment(at replica: NodeID) { added.increment(at: replica) }
   mutating func decrement(at replica: NodeID) { removed.increment(at: replica) }
+
   mutating func merge(_ other: PNCounter) {
     added.merge(other.added)
     removed.merge(other.removed)
   }
 }
 
-/// A set in which the last change of an item wins, by the clock of the replica that made it.
+/// A last-writer-wins set: an item's latest change wins, according to the clock of the replica that made it.
 struct LWWSet: Convergent {
+  /// A timestamped addition or removal of an item.
   struct Change: Hashable, Comparable, Sendable {
     let item: String
     let time: Instant
     let node: NodeID
     let isThere: Bool
-    init(item: String, time: Instant, node: NodeID, isThere: Bool) {
-      self.item = item
-      self.time = time
-      self.node = node
-      self.isThere = isThere
-    }
+
     static func < (a: Change, b: Change) -> Bool {
-      // Two changes with one stamp come from one replica. Then the item is there, whichever came last.
+      // Changes with the same timestamp come from the same replica. The addition wins, whichever came last.
       (a.time.microseconds, a.node, a.isThere ? 1 : 0) < (b.time.microseconds, b.node, b.isThere ? 1 : 0)
     }
   }
-  /// The last change of each item, ordered by item.
+
+  /// The latest change to each item, sorted by item.
   private(set) var changes: [Change] = []
   init() {}
   var items: [String] { changes.filter(\.isThere).map(\.item) }
+
   mutating func apply(_ change: Change) {
-    let place = changes.firstIndex { $0.item >= change.item } ?? changes.count
-    if place < changes.count, changes[place].item == change.item {
-      changes[place] = max(changes[place], change)
+    let index = changes.firstIndex { $0.item >= change.item } ?? changes.count
+    if index < changes.count, changes[index].item == change.item {
+      changes[index] = max(changes[index], change)
     } else {
-      changes.insert(change, at: place)
+      changes.insert(change, at: index)
     }
   }
+
   mutating func merge(_ other: LWWSet) { for change in other.changes { apply(change) } }
 }
 
-/// A set in which a removal takes away only the additions that its replica had seen. So an item that is added
-/// and removed at the same time stays.
+/// An observed-remove set: a removal only affects the additions that its replica has seen, so an addition
+/// wins over a concurrent removal.
 struct ORSet: Convergent {
-  /// The name of one addition: the replica, and its how manyth addition it was.
+  /// Uniquely identifies an addition by its replica and that replica's sequence number.
   struct Tag: Hashable, Comparable, Sendable, CustomStringConvertible {
     var node: NodeID
     var number: Int
     /// `2.1` is the first addition at the second replica.
     var description: String { "\(node.index + 1).\(number)" }
-    init(node: NodeID, number: Int) {
-      self.node = node
-      self.number = number
-    }
     static func < (a: Tag, b: Tag) -> Bool { (a.node, a.number) < (b.node, b.number) }
   }
+
+  /// One addition of an item. After it's removed, it remains as a tombstone.
   struct Addition: Hashable, Sendable, CustomStringConvertible {
     let item: String
     let tag: Tag
     var isRemoved = false
     var description: String { "\(isRemoved ? "-" : "")\(item)#\(tag)" }
   }
-  /// Ordered by tag.
+
+  /// Sorted by tag.
   private(set) var additions: [Addition] = []
   init() {}
-  /// In alphabetical order.
+  /// The items in the set, in alphabetical order.
   var items: [String] { Set(additions.filter { !$0.isRemoved }.map(\.item)).sorted() }
 
   mutating func add(_ item: String, at replica: NodeID) {
     let number = additions.count { $0.tag.node == replica } + 1
     apply(Addition(item: item, tag: Tag(node: replica, number: number)))
   }
+
   mutating func remove(_ item: String) {
-    for place in additions.indices where additions[place].item == item { additions[place].isRemoved = true }
+    for index in additions.indices where additions[index].item == item { additions[index].isRemoved = true }
   }
+
   mutating func merge(_ other: ORSet) { for addition in other.additions { apply(addition) } }
 
   private mutating func apply(_ addition: Addition) {
-    let place = additions.firstIndex { $0.tag >= addition.tag } ?? additions.count
-    if place < additions.count, additions[place].tag == addition.tag {
-      if addition.isRemoved { additions[place].isRemoved = true }
+    let index = additions.firstIndex { $0.tag >= addition.tag } ?? additions.count
+    if index < additions.count, additions[index].tag == addition.tag {
+      if addition.isRemoved { additions[index].isRemoved = true }
     } else {
-      additions.insert(addition, at: place)
+      additions.insert(addition, at: index)
     }
   }
 }

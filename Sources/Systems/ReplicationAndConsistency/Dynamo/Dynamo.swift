@@ -1,19 +1,19 @@
 import Engine
 
-/// A store of shopping carts that takes every write, and joins carts that differ when somebody reads them.
+/// An always-writable store of shopping carts that merges conflicting versions on read.
 ///
-/// Consistent hashing gives each cart N homes, and any node takes requests. It reads the cart from R nodes,
-/// changes it, and is done when W nodes have stored it. When a home does not answer, the next node of the
-/// ring stands in for it (sloppy quorum). The stand-in keeps a hint, and hands the cart over when the home is
-/// back.
+/// Consistent hashing assigns each cart N home replicas, and any node can coordinate a request. The
+/// coordinator reads the cart from R nodes, modifies it, and responds once W nodes have stored it. If a home
+/// doesn't respond, the next node on the ring substitutes for it (a sloppy quorum). The substitute stores a
+/// hint and hands the cart off when the home is reachable again.
 ///
-/// Each write carries the context of the read before it, so it replaces only versions that its writer has
-/// read. Other versions stay side by side. A reader gets the union of all items. So no item that was added is
-/// lost, but one that was removed can come back.
+/// Each write carries the context of the read that preceded it, so it only supersedes versions that its
+/// client has seen. Concurrent versions remain as siblings, and a read returns the union of their items. An
+/// added item is therefore never lost, but a removed one can reappear.
 ///
-/// With `handoff off`, only the homes count, and a side of a partition with too few of them takes no writes.
-/// With `context off`, a write says nothing of what it has read: it replaces nothing, and nothing can ever be
-/// removed (the classic mistake of a client).
+/// With `handoff off`, only the homes count, so a side of a partition that has too few of them can't accept
+/// writes. With `context off`, writes carry no context and supersede nothing, so items can never be removed
+/// (the classic client mistake).
 ///
 /// The model follows §4.2 to §4.6 of the Dynamo paper.
 struct Dynamo: System {
@@ -26,6 +26,7 @@ struct Dynamo: System {
   var retry = Duration.seconds(1)
 
   init() {}
+
   static let description = SystemDescription(
     name: "dynamo", version: 2, title: "Dynamo",
     summary: "A ring of five nodes stores shopping carts and always accepts writes.",
@@ -34,10 +35,12 @@ struct Dynamo: System {
     shape: .ring, nodes: ["A", "B", "C", "D", "E"],
     clients: [Client(name: "mia", near: "A"), Client(name: "tom", near: "D")],
     examples: ["add cart book", "add cart hat", "remove cart pen", "read cart"])
+
   static let latency = Duration.milliseconds(10)
-  /// An acknowledged write may be missing only if a write that knew of it has replaced it.
+  /// An acknowledged write may only disappear when a write that has seen it supersedes it.
   static let keepsOnlyLastWrite = false
   static let hasOrderedReads = false
+
   static let parameters: [Parameter<Dynamo>] = [
     .count("n", \.n, 1...5, "N: how many home replicas each cart has"),
     .count("r", \.r, 1...5, "R: how many nodes a read waits for"),
@@ -51,6 +54,7 @@ struct Dynamo: System {
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
       "how long a node waits before retrying a handoff"),
   ]
+
   static let tables: [Table<Dynamo>] = [
     Table(
       "siblings", "concurrent versions of the same cart on each node",
@@ -85,17 +89,25 @@ struct Dynamo: System {
       }
     },
   ]
+
   static let invariants = [
     Invariant<Server>("the siblings on a node are all concurrent") { servers in
       servers.allSatisfy { $0.disk.carts.allSatisfy { $0.versions == $0.versions.latest } }
     },
     Invariant<Server>("no two versions share a write number") { servers in
-      let all = Set(servers.flatMap { $0.disk.carts.flatMap(\.versions) })
-      return Set(all.map { Numbered(key: $0.key, dot: $0.clock.dot) }).count == all.count
+      let versions = Set(servers.flatMap { $0.disk.carts.flatMap(\.versions) })
+      return Set(versions.map { Numbered(key: $0.key, dot: $0.clock.dot) }).count == versions.count
     },
   ]
-  private struct Numbered: Hashable { let key: String, dot: Dot }
+
+  /// Identifies a write across all carts.
+  private struct Numbered: Hashable {
+    let key: String
+    let dot: Dot
+  }
+
   static let historyGuarantees = [HistoryGuarantee.lostAcked]
+
   static let eventualInvariants = [
     Invariant<Server>("all replicas of a cart hold the same versions") { servers in
       servers.allSatisfy { server in
@@ -112,8 +124,10 @@ struct Dynamo: System {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
+
   func adjust(_ node: inout Server) { node.settings = self }
-  /// A write counts as held while there is a version that knew of it.
+
+  /// A write survives as long as some node stores it or a version that descends from it.
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     let disks = replicas.compactMap(\.disk)
     return .numbers(
@@ -122,20 +136,21 @@ struct Dynamo: System {
       }.map(\.call))
   }
 
-  /// A cart as one write left it.
+  /// The contents of a cart after one write.
   struct Version: Versioned, CustomStringConvertible {
     let key: String
     let items: [String]
     let clock: DottedVersionVector
-    /// The number of the operation that wrote it. The protocol does not use it; checks do.
+    /// The number of the client operation that wrote it, used by the checkers and to drop duplicate requests.
     let call: Int
-    /// The items as people read them.
+    /// The items formatted for display, such as `book+pen`.
     var content: String { items.isEmpty ? "nothing" : items.joined(separator: "+") }
     var description: String { "\(content) \(clock)" }
   }
 }
 
 extension Dynamo {
+  /// A client's request to read or change a cart.
   enum Request: ClientRequest {
     case read(key: String)
     case add(key: String, item: String)
@@ -148,6 +163,7 @@ extension Dynamo {
         Usage("read", ["CART"], "returns the items from all versions, merged"),
       ]
     }
+
     init?(words: [Word]) {
       switch (words.first?.text, words.count) {
       case ("read", 2): self = .read(key: words[1].text)
@@ -156,21 +172,25 @@ extension Dynamo {
       default: return nil
       }
     }
+
     var effect: Operation.Effect { if case .read = self { .read } else { .write } }
-    /// Reads have no key, because the engine would expect them to return all items that were added.
+    /// Reads have no key, because otherwise the engine would expect them to return every item ever added.
     var key: String? { if case .read = self { nil } else { cart } }
+
     var input: Value? {
       switch self {
       case .read: nil
       case .add(_, let item), .remove(_, let item): .text(item)
       }
     }
+
     var cart: String {
       switch self {
       case .read(let key), .add(let key, _), .remove(let key, _): key
       }
     }
-    /// The cart after this request, from the items of all versions that were read.
+
+    /// Returns the cart's sorted items after this request, given the union of the versions that were read.
     func change(_ items: Set<String>) -> [String] {
       switch self {
       case .read: items.sorted()

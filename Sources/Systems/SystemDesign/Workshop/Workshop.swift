@@ -1,17 +1,21 @@
 import Engine
 
-/// A service in two regions, put together from parts within a budget, and tried for two minutes.
+/// A two-region service that the learner assembles from components within a budget, then tests for two
+/// minutes.
 ///
-/// Users ask web servers, and web servers ask stores. Each parameter adds a part that a lesson has
-/// introduced. With `crashes`, a monkey strikes ten times. Thieves forge requests. The load is fourfold in
-/// the second minute. The `brief` says what users do and what is promised to them. With `replication quorum`,
-/// no cache and no queue, the operations are linearizable. Each of the other choices gives that up.
+/// Users call web servers, which call stores. Each setting adds a component that an earlier lesson
+/// introduced. Attackers forge requests, the load quadruples in the second minute, and with `crashes` a chaos
+/// monkey crashes a machine ten times. The `brief` defines the workload and its SLOs. Operations are
+/// linearizable with `replication quorum`, no cache and no queue; changing any of those three gives that up.
 struct Workshop: System {
+  /// How writes reach a shard's replicas.
   enum Copying: String, CaseIterable, Sendable { case async, quorum }
-  /// The promise that the builder expects to break.
+
+  /// The SLO that the learner expects the design to miss. `unsaid` means there's no prediction yet.
   enum Bet: String, CaseIterable, Sendable {
     case unsaid, nothing, availability, consistency, latency, security
   }
+
   var brief = Brief.bank
   var servers = 1
   var replicas = 1
@@ -25,16 +29,19 @@ struct Workshop: System {
   var bet = Bet.unsaid
   var crashes = false
 
-  /// When the load rises, when the last user has come, and when the test is over, in microseconds.
+  /// When the load quadruples, in microseconds.
   static let rush: Int64 = 60_000_000
+  /// When users stop arriving, in microseconds.
   static let closing: Int64 = 117_000_000
+  /// When the test ends, in microseconds.
   static let end: Int64 = 120_000_000
-  /// The seconds at which the monkey strikes. The gaps are for the partitions of a scenario.
+  /// The seconds at which the monkey crashes a machine. The gaps leave time for a scenario's partitions.
   static let strikes: [Int64] = [4, 12, 20, 44, 52, 64, 72, 80, 104, 110]
-  /// The seconds at which the furnace in the east becomes too hot.
+  /// The seconds at which a sensor in the east detects a fire.
   static let fires: [Int64] = [34, 94]
 
   init() {}
+
   static let description = SystemDescription(
     name: "workshop", version: 3, title: "System design workshop",
     summary: "Pick components within a budget, then test them with two minutes of crashes and heavy traffic.",
@@ -46,8 +53,10 @@ struct Workshop: System {
     leftOut: "disk loss, multi-key transactions, and changing the design while it runs",
     shape: .regions,
     nodes: ["users1", "users2", "web1", "web2", "web3", "web4", "a1", "a2", "a3", "b1", "b2", "b3", "monkey"])
+
   static let latency = Duration.milliseconds(2)
   static let parameters: [Parameter<Workshop>] = design.map(\.beforeStart)
+
   private static let design: [Parameter<Workshop>] = [
     .choice("brief", \.brief, "what you're building, with its SLOs and budget"),
     .count("servers", \.servers, 1...4, "web servers, alternating between west and east; 2 coins each"),
@@ -63,6 +72,7 @@ struct Workshop: System {
     .flag("crashes", \.crashes, "whether a monkey crashes a machine ten times in two minutes"),
     .choice("bet", \.bet, "your prediction: an SLO this design will miss, or nothing"),
   ]
+
   static let series: [Series<Workshop>] = [
     Series("answered", "requests served", unit: .perSecond, chart: "Requests") {
       $0.eachSecond(isAnswered: true)
@@ -71,48 +81,54 @@ struct Workshop: System {
       $0.eachSecond(isAnswered: false)
     },
   ]
+
   static let invariants = [
     Invariant<Machine>("the bank never returns a stale balance or loses a write") { machines in
-      // The users come first, unless they are down.
+      // The two user nodes come first in the list, unless they're down.
       guard machines.count >= 2, machines[0].design.brief == .bank else { return true }
-      let one = machines[0].users
-      let other = machines[1].users
-      return !one.isLastOutdated(beside: other) && !other.isLastOutdated(beside: one)
+      let west = machines[0].users
+      let east = machines[1].users
+      return !west.isLastOutdated(beside: east) && !east.isLastOutdated(beside: west)
     },
     Invariant("with auth on, no attacker is served") { machines in
       machines.first?.design.identity != true
         || !machines.prefix(2).contains { $0.users.visits.last?.isTheft == true }
     },
   ]
-  /// The audit compares the times of both regions, so it needs clocks that do not drift.
+
+  /// The audit compares timestamps across regions, so it needs accurate clocks.
   static let survives = FaultKind.usual.filter { $0 != .clock }
 
-  /// In coins.
+  /// The total cost of the design, in coins.
   var cost: Int {
     2 * (servers + replicas * shards) + [balancer, cache, breaker, queue, identity].count { $0 }
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Machine.Disk>) -> Machine {
-    // With other nodes than the usual ones, nobody would know whom to ask.
+    // Roles are assigned by position, so they only make sense with the default list of nodes.
     var machine = Machine(role: nodes.count == Role.all.count ? Role.all[id.index] : nil, design: self)
     if case .restart(let disk) = power { machine.restore(disk) }
     return machine
   }
+
   func adjust(_ node: inout Machine) { node.design = self }
 }
 
-// MARK: Who stands where
+// MARK: Topology
 
 extension Workshop {
-  /// What a node does. Those with an even index stand in the west, the others in the east.
+  /// A node's role. Users, servers and replicas with an even index are in the west, and the rest are in the
+  /// east.
   enum Role: Equatable, Sendable {
     case users(Int), server(Int), store(shard: Int, replica: Int), monkey
 
-    /// In the order of the nodes.
+    /// Every role, in node order.
     static let all: [Role] =
       [.users(0), .users(1)] + (0..<4).map(Role.server)
       + (0..<6).map { Role.store(shard: $0 / 3, replica: $0 % 3) } + [.monkey]
   }
+
+  /// Returns whether the design includes the node with this role.
   func uses(_ role: Role) -> Bool {
     switch role {
     case .users: true
@@ -121,28 +137,32 @@ extension Workshop {
     case .store(let shard, let replica): shard < shards && replica < replicas
     }
   }
-  /// The web servers, those of the region first. They take turns in being the very first.
+
+  /// Returns the web servers, with those in `region` first. Their order alternates with `turn` to spread the
+  /// load.
   func webServers(near region: Int, turn: Int = 0) -> [NodeID] {
     Self.nearestFirst(servers, region, turn).map { NodeID(2 + $0) }
   }
-  /// The stores of a shard, those of the region first.
+
+  /// Returns a shard's stores, with those in `region` first.
   func stores(of shard: Int, near region: Int = 0) -> [NodeID] {
     Self.nearestFirst(replicas, region, 0).map { NodeID(6 + 3 * shard + $0) }
   }
+
   private static func nearestFirst(_ count: Int, _ region: Int, _ turn: Int) -> [Int] {
-    let near = Array(stride(from: region, to: count, by: 2))
-    return (turn % 2 == 0 ? near : near.reversed()) + stride(from: 1 - region, to: count, by: 2)
+    let local = Array(stride(from: region, to: count, by: 2))
+    return (turn % 2 == 0 ? local : local.reversed()) + stride(from: 1 - region, to: count, by: 2)
   }
 }
 
 extension Simulation<Workshop> {
-  /// All machines as they were last, also those that are down.
+  /// The last known state of every machine, including those that are down.
   var machines: [Workshop.Machine] { replicas.compactMap { process(lastAt: $0.id) } }
 
-  fileprivate func eachSecond(isAnswered: Bool) -> [Int] {
+  fileprivate func eachSecond(isAnswered succeeded: Bool) -> [Int] {
     var counts = EachSecond()
-    for visit in Workshop.Audit(machines).visits where visit.outcome.isAnswer == isAnswered {
-      counts.count(at: visit.end)
+    for record in Workshop.Audit(machines).visits where record.outcome.isAnswer == succeeded {
+      counts.count(at: record.end)
     }
     return counts.series(until: now)
   }

@@ -1,12 +1,13 @@
 import Engine
 
-// What a workshop is asked to build, and how its promises are measured.
+// The workshop's design briefs, and how their SLOs are measured.
 
 extension Workshop {
+  /// The product that the learner designs for, which determines the workload, the SLOs and the budget.
   enum Brief: String, CaseIterable, Sendable {
     case bank, chat, video, sensors
 
-    /// In coins. Each budget leaves room for several architectures, but not for every part at once.
+    /// The budget in coins. It allows several architectures, but not every component at once.
     var budget: Int {
       switch self {
       case .bank: 18
@@ -15,6 +16,7 @@ extension Workshop {
       case .sensors: 12
       }
     }
+
     var objectives: [Objective] {
       switch self {
       case .bank: [.answered(percent: 87), .linearizable, .noThefts]
@@ -23,7 +25,8 @@ extension Workshop {
       case .sensors: [.stored(percent: 99), .alarm(milliseconds: 200), .noThefts]
       }
     }
-    /// How many of 100 requests write.
+
+    /// The percentage of requests that are writes.
     var writes: Int64 {
       switch self {
       case .bank, .chat: 40
@@ -31,7 +34,8 @@ extension Workshop {
       case .sensors: 100
       }
     }
-    /// How long a store takes to find one key. A piece of a film is large, and a post is small.
+
+    /// How long a store takes to look up one key. Video segments are large, and posts are small.
     var lookup: Duration {
       switch self {
       case .bank: .milliseconds(60)
@@ -40,6 +44,7 @@ extension Workshop {
       case .sensors: .milliseconds(75)
       }
     }
+
     var story: String {
       switch self {
       case .bank: "Customers in both regions read and update the same accounts."
@@ -52,7 +57,7 @@ extension Workshop {
     }
   }
 
-  /// A promise with a number: a service level objective.
+  /// A service level objective (SLO).
   enum Objective: Sendable {
     case answered(percent: Int), stored(percent: Int), p99(milliseconds: Int64), alarm(milliseconds: Int64)
     case linearizable, causal, noThefts
@@ -65,12 +70,13 @@ extension Workshop {
       case .noThefts: .security
       }
     }
+
     var words: String {
       switch self {
       case .answered(let percent): "\(percent)% succeed"
       case .stored(let percent): "\(percent)% stored"
-      case .p99(let most): "p99 within \(most) ms"
-      case .alarm(let most): "alarm within \(most) ms"
+      case .p99(let limit): "p99 within \(limit) ms"
+      case .alarm(let limit): "alarm within \(limit) ms"
       case .linearizable: "no stale or lost balance"
       case .causal: "no reply before its post"
       case .noThefts: "no attacker served"
@@ -78,35 +84,37 @@ extension Workshop {
     }
   }
 
-  /// What became of an objective, and the requests that count against it.
+  /// The result of evaluating an objective, with the requests that count against it.
   struct Finding {
     let measured: Value
     let isKept: Bool
     let against: [Visit]
 
-    /// What happened to these requests most often. A second cause counts if it explains a fifth of them.
+    /// The two most common outcomes among the offending requests. Each must account for at least a fifth of
+    /// them.
     var causes: [String] {
       let groups = Outcome.allCases.map { outcome in against.filter { $0.outcome == outcome } }
       if against.first?.request.isForged == true { return ["\(against.count)x no authentication"] }
-      let large = groups.filter { !$0.isEmpty && $0.count * 5 >= against.count }
-      return large.sorted { $0.count > $1.count }.prefix(2).map { group in
-        let isEast = group.count { $0.request.region == 1 } * 10 > group.count * 9
-        return "\(group.count)x " + (isEast ? "east: " : "") + group[0].outcome.words
+      let largeGroups = groups.filter { !$0.isEmpty && $0.count * 5 >= against.count }
+      return largeGroups.sorted { $0.count > $1.count }.prefix(2).map { group in
+        let isMostlyEast = group.count { $0.request.region == 1 } * 10 > group.count * 9
+        return "\(group.count)x " + (isMostlyEast ? "east: " : "") + group[0].outcome.words
       }
     }
   }
 
-  /// Judges the notebooks of all users. No machine could do that, because it compares both regions.
+  /// Evaluates the SLOs against the users' records. It compares both regions, which no single node could do.
   struct Audit {
-    /// The honest requests that are over, and the forged ones that were served.
+    /// The completed legitimate requests.
     let visits: [Visit]
+    /// The forged requests that were served.
     let thefts: [Visit]
     private let machines: [Machine]
 
     init(_ machines: [Machine]) {
-      let all = machines.flatMap(\.users.visits)
-      visits = all.filter { !$0.request.isForged }
-      thefts = all.filter(\.isTheft)
+      let allRecords = machines.flatMap(\.users.visits)
+      visits = allRecords.filter { !$0.request.isForged }
+      thefts = allRecords.filter(\.isTheft)
       self.machines = machines
     }
 
@@ -115,53 +123,60 @@ extension Workshop {
       case .answered(let percent): return share(without: visits.filter { !$0.outcome.isAnswer }, percent)
       case .stored(let percent):
         let stores = machines.map(\.store.entries).filter { !$0.isEmpty }
-        let missing = visits.filter { visit in !stores.contains { $0[visit.request.key] != nil } }
+        let missing = visits.filter { record in !stores.contains { $0[record.request.key] != nil } }
         return share(without: missing, percent)
-      case .p99(let most):
-        let times = visits.map(\.latency).sorted()
-        let slow = visits.filter { $0.latency > most * 1_000 }
-        return time(times.isEmpty ? nil : times[(times.count * 99 + 99) / 100 - 1], most, slow)
-      case .alarm(let most): return alarm(within: most)
+      case .p99(let limit):
+        let latencies = visits.map(\.latency).sorted()
+        let slow = visits.filter { $0.latency > limit * 1_000 }
+        let p99 = latencies.isEmpty ? nil : latencies[(latencies.count * 99 + 99) / 100 - 1]
+        return time(p99, limit, slow)
+      case .alarm(let limit): return alarm(within: limit)
       case .linearizable: return none(of: misordered, "wrong")
       case .causal: return none(of: visits.filter(\.missesCause), "early")
       case .noThefts: return none(of: thefts, "served")
       }
     }
 
-    /// The answers with an older version than one that was given before they were asked for. Such a read is
-    /// stale, and such a write is lost. Without any, the order of the versions is a linearization.
+    /// The responses whose version is older than one returned before their request started. Such a read is
+    /// stale, and such a write is lost. If there are none, the version order is a linearization.
     var misordered: [Visit] {
       let regions = machines.prefix(2).map(\.users)
-      return visits.filter { visit in regions.contains { $0.outdates(visit) } }
+      return visits.filter { record in regions.contains { $0.outdates(record) } }
     }
 
-    /// The alarm sounds when a web server has confirmed the first hot reading.
-    private func alarm(within most: Int64) -> Finding {
-      var worst: Int64?
+    /// Measures the time from the first hot reading of each fire until a web server acknowledges one.
+    private func alarm(within limit: Int64) -> Finding {
+      var worstDelay: Int64?
       var late: [Visit] = []
       for fire in Workshop.fires {
-        let hot = visits.filter { $0.request.region == 1 && $0.begin >= fire * 1_000_000 }
-        guard let first = hot.min(by: { $0.begin < $1.begin }), let last = hot.last else { continue }
-        let confirmed = hot.first(where: \.outcome.isAnswer)
-        let delay = (confirmed ?? last).end - first.begin
-        worst = max(worst ?? 0, delay)
-        if delay > most * 1_000 { late.append(first) }
+        let hotReadings = visits.filter { $0.request.region == 1 && $0.begin >= fire * 1_000_000 }
+        guard let first = hotReadings.min(by: { $0.begin < $1.begin }), let last = hotReadings.last else {
+          continue
+        }
+        let firstAcknowledged = hotReadings.first(where: \.outcome.isAnswer)
+        let delay = (firstAcknowledged ?? last).end - first.begin
+        worstDelay = max(worstDelay ?? 0, delay)
+        if delay > limit * 1_000 { late.append(first) }
       }
-      return time(worst, most, late)
+      return time(worstDelay, limit, late)
     }
-    private func share(without failed: [Visit], _ percent: Int) -> Finding {
+
+    private func share(without failures: [Visit], _ percent: Int) -> Finding {
       guard !visits.isEmpty else { return Finding(measured: .none, isKept: true, against: []) }
-      let permille = (visits.count - failed.count) * 1_000 / visits.count
+      let permille = (visits.count - failures.count) * 1_000 / visits.count
       return Finding(
-        measured: .percent(ppm: permille * 1_000), isKept: permille >= percent * 10, against: failed)
+        measured: .percent(ppm: permille * 1_000), isKept: permille >= percent * 10, against: failures)
     }
-    private func time(_ microseconds: Int64?, _ most: Int64, _ slow: [Visit]) -> Finding {
+
+    private func time(_ microseconds: Int64?, _ limit: Int64, _ offenders: [Visit]) -> Finding {
       Finding(
         measured: microseconds.map { .time(.microseconds($0)) } ?? .none,
-        isKept: microseconds ?? 0 <= most * 1_000, against: slow)
+        isKept: microseconds ?? 0 <= limit * 1_000, against: offenders)
     }
-    private func none(of wrong: [Visit], _ word: String) -> Finding {
-      Finding(measured: .text("\(wrong.count) \(word)"), isKept: wrong.isEmpty, against: wrong)
+
+    private func none(of violations: [Visit], _ label: String) -> Finding {
+      Finding(
+        measured: .text("\(violations.count) \(label)"), isKept: violations.isEmpty, against: violations)
     }
   }
 
@@ -186,9 +201,10 @@ extension Workshop {
       "whether the prediction was right", god: true
     ) { run in
       guard run.isTested else { return .text("pending") }
-      let broken = run.brokenTopics
-      let bet = run.system.bet
-      return .text(broken.contains(bet) || broken.isEmpty && bet == .nothing ? "right" : "wrong")
+      let missed = run.brokenTopics
+      let prediction = run.system.bet
+      let isRight = missed.contains(prediction) || (missed.isEmpty && prediction == .nothing)
+      return .text(isRight ? "right" : "wrong")
     },
     Metric("unserved", .int, "how many legitimate requests got no response") { run in
       .int(Audit(run.machines).visits.count { !$0.outcome.isAnswer })
@@ -197,12 +213,14 @@ extension Workshop {
       .int(Audit($0.machines).misordered.count)
     },
   ]
+
   private static let columns = [
     FieldSchema("slo", .text, "what the service level objective measures"),
     FieldSchema("target", .text, "what the brief requires"),
     FieldSchema("measured", .any, "what has been measured so far"),
     FieldSchema("result", .text, "met or missed; pending until the test is over"),
   ]
+
   static let tables: [Table<Workshop>] = [
     Table("slos", "a summary of the brief's SLOs", [columns[0], columns[2], columns[3]]) { run in
       run.scorecard(withCauses: false).map { [$0[0], $0[2], $0[3]] }
@@ -217,7 +235,7 @@ extension Workshop {
 }
 
 extension Simulation<Workshop> {
-  /// Whether the test has run to its end. Until then, no SLO is met or missed.
+  /// Whether the test has finished. Until then, no SLO counts as met or missed.
   fileprivate var isTested: Bool { now.microseconds >= Workshop.end }
 
   fileprivate var brokenTopics: [Workshop.Bet] {
@@ -231,17 +249,18 @@ extension Simulation<Workshop> {
     let rows = system.brief.objectives.flatMap { objective -> [[Value]] in
       let finding = audit.finding(objective)
       let causes = withCauses && !finding.isKept ? finding.causes : []
-      let result = isTested ? (finding.isKept ? "met" : "missed") : "pending"
+      let verdict = finding.isKept ? "met" : "missed"
+      let result = isTested ? verdict : "pending"
       let row: [Value] = [
         .text(objective.topic.rawValue), .text(objective.words), finding.measured, .text(result),
       ]
       return [row] + causes.map { [blank, .text("  " + $0), blank, blank] }
     }
     let budget = system.brief.budget
-    let coins: [Value] = [
+    let budgetRow: [Value] = [
       .text("budget"), .text("\(budget) coins"), .text("\(system.cost) coins"),
       .text(system.cost <= budget ? "met" : "missed"),
     ]
-    return rows + [coins]
+    return rows + [budgetRow]
   }
 }

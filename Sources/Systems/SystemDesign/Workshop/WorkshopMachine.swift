@@ -1,18 +1,23 @@
 import Engine
 
-// The nodes of a workshop, and what they say to each other.
+// The workshop's node type and the messages that its nodes exchange.
 
 extension Workshop {
-  /// Orders the writes to one key. The number of the request decides between equal counters.
+  /// Orders the writes to one key. The request ID breaks ties between equal counters.
   struct Version: Comparable, Sendable {
     let counter: Int
     let request: Int
     static let zero = Version(counter: 0, request: 0)
     static func < (a: Version, b: Version) -> Bool { (a.counter, a.request) < (b.counter, b.request) }
   }
-  /// The write that a writer had read before: the post to which it replies.
-  struct Cause: Sendable { let key: Int, version: Version }
-  /// What a key holds. The version stands for the value, because no two writes have the same one.
+
+  /// A write's causal dependency: the last write that its author read, such as the post it replies to.
+  struct Cause: Sendable {
+    let key: Int
+    let version: Version
+  }
+
+  /// A key's stored state. Versions are unique, so the version doubles as the value.
   struct Entry: Sendable, CustomStringConvertible {
     let key: Int
     var version = Version.zero
@@ -24,6 +29,8 @@ extension Workshop {
         key: key, version: Version(counter: version.counter + 1, request: request.id), cause: request.cause)
     }
   }
+
+  /// A read or write from a user, or from an attacker if `isForged` is set.
   struct UserRequest: Sendable, CustomStringConvertible {
     /// Even in the west, odd in the east.
     let id: Int
@@ -31,17 +38,19 @@ extension Workshop {
     let isWrite: Bool
     let isForged: Bool
     let cause: Cause?
-    /// The newest version of the key to which the user has seen a reply.
+    /// The oldest acceptable version: the newest post under this key that the user has seen a reply to.
     let expected: Version
     var region: Int { id % 2 }
     var description: String { "\(isWrite ? "write" : "read") k\(key)" }
   }
-  /// Where an answer came from, or why there was none.
+
+  /// How a request was served, or why it failed.
   enum Outcome: CaseIterable, Sendable {
     case quorum, replica, cached, queued
     case noServer, serverFull, serverSilent, noStore, storeFull, denied
 
     var isAnswer: Bool { self == .quorum || self == .replica || self == .cached || self == .queued }
+
     var words: String {
       switch self {
       case .quorum: "waited for stores"
@@ -58,25 +67,31 @@ extension Workshop {
     }
   }
 
-  /// One node. It runs only the part that its role names.
+  /// A node of the workshop. It only runs the component that matches its role.
   struct Machine: Node {
     typealias Request = Never
-    /// A number is that of a user's request.
+
+    /// Unless noted otherwise, an `Int` is the ID of a user's request.
     enum Message: NamedKinds {
       case request(UserRequest), accept(Int), response(Int, Outcome, Entry)
-      /// With `async`, the store carries out a write at once. With `quorum`, it only says what it holds.
+      /// With `async` replication, a lookup also applies a write. With `quorum`, it only returns the current
+      /// entry.
       case lookup(UserRequest), found(Int, Entry), busy(Int)
       case put(Int, Entry), putAck(Int, Entry)
-      /// A piece of a log from an index on, and how much of that log has arrived.
+      /// A log suffix starting at an index, and the log length that the receiver acknowledges.
       case replicate(from: Int, [Entry]), ack(Int)
     }
+
     enum Timer: Hashable, NamedKinds {
       case arrive, timeout(Int), done, flush, strike
     }
+
+    /// The durable state of all components.
     struct Disk: Sendable, Readable {
       let asked: Int
       let entries: [Int: Entry]
       let outbox: Outbox
+
       var fields: [Field] {
         [Field(name: "keys", value: .int(entries.count)), Field(name: "log", value: .int(outbox.log.count))]
       }
@@ -88,20 +103,23 @@ extension Workshop {
     private(set) var store = Store()
     private var server = WebServer()
     private var outbox = Outbox()
-    /// The machines that the monkey has not crashed yet.
+    /// The machines that the monkey hasn't crashed yet in this round.
     private var spared: [NodeID] = []
 
     init(role: Role?, design: Workshop) {
       self.role = role
       self.design = design
     }
+
     var disk: Disk { Disk(asked: users.asked, entries: store.entries, outbox: outbox) }
+
     mutating func restore(_ disk: Disk) {
       users.asked = disk.asked
       store.entries = disk.entries
       outbox = disk.outbox
     }
-    mutating func keepMeasures(of last: Machine) { users.keepMeasures(of: last.users) }
+
+    mutating func keepMeasures(of previous: Machine) { users.keepMeasures(of: previous.users) }
 
     static let fields: [NodeField<Machine>] = [
       NodeField("served", .int, "requests served") { $0.served },
@@ -110,6 +128,7 @@ extension Workshop {
       },
       NodeField("load", .int, "requests in progress, plus writes still in a queue") { $0.load },
     ]
+
     var badge: Badge {
       let text =
         switch role {
@@ -117,8 +136,10 @@ extension Workshop {
         case .store where store.waiting >= Store.capacity - 1: "BUSY"
         default: ""
         }
-      return Badge(text, tone: text.isEmpty ? .plain : .bad, isSpare: role.map { !design.uses($0) } ?? false)
+      let isUnused = if let role { !design.uses(role) } else { false }
+      return Badge(text, tone: text.isEmpty ? .plain : .bad, isSpare: isUnused)
     }
+
     private var served: Value {
       switch role {
       case .users: .int(users.served)
@@ -127,6 +148,7 @@ extension Workshop {
       case .monkey, nil: .none
       }
     }
+
     private var load: Value {
       switch role {
       case .server: .int(server.waiting + outbox.backlog(design))
@@ -145,6 +167,7 @@ extension Workshop {
       case nil: io.note("stays idle: the workshop needs all \(Role.all.count) of its default nodes")
       }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch (role, timer) {
       case (.users(let region), .arrive): users.arrive(in: region, design, &io)
@@ -153,13 +176,14 @@ extension Workshop {
       case (.server, .flush): outbox.flush(to: design.allStores, &io)
       case (.store, .done): store.finish(design, &outbox, &io)
       case (.store(let shard, _), .flush):
-        let me = io.id
-        outbox.flush(to: design.stores(of: shard).filter { $0 != me }, &io)
+        let peers = design.stores(of: shard).filter { $0 != io.id }
+        outbox.flush(to: peers, &io)
       case (.monkey, .strike) where design.crashes: strike(&io)
       case (.monkey, .done): io.note("ends the test")
       default: break
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch (role, message) {
       case (_, .ack(let count)): outbox.confirm(count, by: sender)
@@ -172,15 +196,17 @@ extension Workshop {
       }
     }
 
-    /// Each machine has its turn before any has a second one, so that no design passes by luck.
+    /// Crashes every machine once before it repeats any, so that no design passes by luck.
     private mutating func strike(_ io: inout Effects<Self>) {
       if spared.isEmpty { spared = design.webServers(near: 0) + design.allStores }
-      io.crash(spared.remove(at: Int(io.random.below(Int64(spared.count)))), for: .seconds(3))
+      let victim = spared.remove(at: Int(io.random.below(Int64(spared.count))))
+      io.crash(victim, for: .seconds(3))
       awaitStrike(&io)
     }
+
     private func awaitStrike(_ io: inout Effects<Self>) {
       let now = io.monotonic.microseconds
-      // With a clock that drifts, a timer can go off some microseconds early.
+      // A drifting clock can make a timer fire a few microseconds early.
       guard let next = Workshop.strikes.first(where: { $0 * 1_000_000 > now + 1_000 }) else { return }
       io.setTimer(.strike, after: .microseconds(next * 1_000_000 - now))
     }

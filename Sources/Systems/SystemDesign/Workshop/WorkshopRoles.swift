@@ -1,32 +1,35 @@
 import Engine
 
-// The parts of a workshop: users, web servers, stores, and the log that passes writes on.
+// The workshop's components: users, web servers, stores, and the outbox that forwards writes.
 
 extension Workshop {
-  /// A request that is over, as its user has noted it. Times are in microseconds.
+  /// A completed request, as its user recorded it. Times are in microseconds.
   struct Visit: Sendable {
     let request: UserRequest
     let begin: Int64
     let end: Int64
     let outcome: Outcome
     let version: Version
-    /// Whether it is a read that misses a post, though the user had seen a reply to that post.
+    /// Whether this read missed a post even though the user had seen a reply to it.
     let missesCause: Bool
     var isTheft: Bool { request.isForged && outcome.isAnswer }
-    /// A failure counts as the longest wait, so that failing fast does not look like speed.
+    /// A failure counts as a full timeout, so that failing fast doesn't improve the latency.
     var latency: Int64 { outcome.isAnswer ? end - begin : Users.patience.inMicroseconds }
   }
 
-  /// All users of one region. Each asks without waiting for the others.
+  /// All the users in one region. They send requests independently of each other (an open loop).
   struct Users: Sendable {
+    /// A request that is waiting for its response.
     private struct Call: Sendable {
       let request: UserRequest
       let begin: Int64
       var untried: [NodeID]
       var isAccepted = false
     }
+
     static let patience = Duration.seconds(2)
     private static let keys: Int64 = 8
+    /// One in this many requests is forged.
     private static let thiefEvery = 50
 
     var asked = 0
@@ -38,36 +41,44 @@ extension Workshop {
     private var lastRead: Cause?
     /// For each key, the newest post to which these users have seen a reply.
     private var causes: [Int: Version] = [:]
-    /// For each key, when these users were first told each newer version.
+    /// For each key, when these users first saw each successively newer version.
     private var told: [Int: [(time: Int64, version: Version)]] = [:]
 
-    mutating func keepMeasures(of last: Users) {
-      visits = last.visits
-      told = last.told
-      served = last.served
-      failed = last.failed
+    mutating func keepMeasures(of previous: Users) {
+      visits = previous.visits
+      told = previous.told
+      served = previous.served
+      failed = previous.failed
     }
-    /// Whether an answer has an older version than these users were told before it was asked for.
-    func outdates(_ visit: Visit) -> Bool {
-      guard visit.outcome.isAnswer,
-        let known = told[visit.request.key]?.last(where: { $0.time < visit.begin })
+
+    /// Returns whether the response is older than a version that these users had seen before its request
+    /// started.
+    func outdates(_ record: Visit) -> Bool {
+      guard record.outcome.isAnswer,
+        let newestSeen = told[record.request.key]?.last(where: { $0.time < record.begin })
       else { return false }
-      return visit.version < known.version
+      return record.version < newestSeen.version
     }
+
     func isLastOutdated(beside others: Users) -> Bool {
-      visits.last.map { outdates($0) || others.outdates($0) } ?? false
+      guard let last = visits.last else { return false }
+      return outdates(last) || others.outdates(last)
     }
+
     func expectNext(_ io: inout Effects<Machine>) {
       let now = io.monotonic.microseconds
-      let mean: Int64 = now < rush ? 500_000 : 125_000
+      let meanInterval: Int64 = now < rush ? 500_000 : 125_000
       guard now < closing else { return }
-      io.setTimer(.arrive, after: .microseconds(io.random.microseconds(mean / 2, through: mean * 3 / 2)))
+      io.setTimer(
+        .arrive, after: .microseconds(io.random.microseconds(meanInterval / 2, through: meanInterval * 3 / 2))
+      )
     }
+
     mutating func arrive(in region: Int, _ design: Workshop, _ io: inout Effects<Machine>) {
       asked += 1
       let id = 2 * asked + region
       let isForged = asked % Self.thiefEvery == 0
-      // Each reading of a sensor is kept, so it has a key of its own.
+      // Sensor readings are never overwritten, so each one gets its own key.
       let key = design.brief == .sensors ? id : Int(io.random.below(Self.keys))
       let isWrite = io.random.below(100) < design.brief.writes
       let servers = design.webServers(near: region, turn: design.balancer ? asked : 0)
@@ -80,16 +91,20 @@ extension Workshop {
       timeOut(id, &io)
       expectNext(&io)
     }
-    /// Asks the next server, or gives up. What a server has accepted is never sent again.
+
+    /// Sends the request to the next server, or gives up. A request that a server has accepted is never
+    /// resent.
     mutating func timeOut(_ id: Int, _ io: inout Effects<Machine>) {
       guard let call = calls[id] else { return }
       guard !call.isAccepted, let server = call.untried.first else {
-        return end(id, call.isAccepted ? .serverSilent : .noServer, Entry(key: call.request.key), &io)
+        end(id, call.isAccepted ? .serverSilent : .noServer, Entry(key: call.request.key), &io)
+        return
       }
       calls[id]?.untried.removeFirst()
       io.send(.request(call.request), to: server)
       io.setTimer(.timeout(id), after: .milliseconds(call.untried.count > 1 ? 100 : 500))
     }
+
     mutating func receive(_ message: Machine.Message, _ io: inout Effects<Machine>) {
       switch message {
       case .accept(let id) where calls[id] != nil:
@@ -99,14 +114,15 @@ extension Workshop {
       default: break
       }
     }
+
     private mutating func end(_ id: Int, _ outcome: Outcome, _ entry: Entry, _ io: inout Effects<Machine>) {
       guard let call = calls.removeValue(forKey: id) else { return }
       io.cancel(.timeout(id))
-      let hasRead = outcome.isAnswer && !call.request.isWrite
+      let isSuccessfulRead = outcome.isAnswer && !call.request.isWrite
       visits.append(
         Visit(
           request: call.request, begin: call.begin, end: io.monotonic.microseconds, outcome: outcome,
-          version: entry.version, missesCause: hasRead && entry.version < call.request.expected))
+          version: entry.version, missesCause: isSuccessfulRead && entry.version < call.request.expected))
       if outcome.isAnswer, entry.version > told[entry.key]?.last?.version ?? .zero {
         told[entry.key, default: []].append((io.monotonic.microseconds, entry.version))
       }
@@ -114,36 +130,41 @@ extension Workshop {
       if !outcome.isAnswer, !isFailing { io.note("sees a request fail: \(outcome.words)") }
       isFailing = !outcome.isAnswer
       if isFailing { failed += 1 } else { served += 1 }
-      guard hasRead else { return }
+      guard isSuccessfulRead else { return }
       lastRead = Cause(key: entry.key, version: entry.version)
       if let cause = entry.cause { causes[cause.key] = max(cause.version, causes[cause.key] ?? .zero) }
     }
   }
 
-  /// A web server. Each request that waits for stores holds one of its threads.
+  /// A web server. Each request that is waiting for stores occupies one of its threads.
   struct WebServer: Sendable {
+    /// A request that is waiting for stores.
     private struct Job: Sendable {
       let request: UserRequest
       let user: NodeID
       let permit: CircuitBreaker.Permit?
       var untried: [NodeID]
-      /// The stores that have answered in this phase, and the newest entry among their answers.
+      /// The stores that have responded in this phase.
       var heard: [NodeID] = []
+      /// The newest entry among the responses, or the entry being stored once `isPutting` is set.
       var newest: Entry
       var isUnanimous = true
       var isPutting = false
+      /// The outcome to report if the request times out.
       var failure = Outcome.noStore
     }
+
     private static let threads = 8
+    /// How long a cached entry stays fresh, in microseconds.
     private static let freshness: Int64 = 10_000_000
-    /// There are a tenth of the calls for which the usual settings are made.
+    /// Scaled down, because a server here gets a tenth of the traffic that the defaults are meant for.
     private static let tripping = CircuitBreaker.Settings(window: 2_000_000, volumeThreshold: 2)
 
     private(set) var served = 0
     private var jobs: [Int: Job] = [:]
-    /// The last entry that it has seen of each key, and when.
+    /// The last entry seen for each key, and when it was seen.
     private var seen: [Int: (entry: Entry, time: Int64)] = [:]
-    /// One for each shard.
+    /// One breaker per shard.
     private var breakers = [CircuitBreaker(), CircuitBreaker()]
     var waiting: Int { jobs.count }
 
@@ -154,43 +175,61 @@ extension Workshop {
       guard jobs[request.id] == nil else { return }
       let now = io.monotonic.microseconds
       let shard = request.key % design.shards
-      let known = seen[request.key]
-      let empty = Entry(key: request.key)
-      if design.identity, request.isForged { return answer(request, .denied, empty, to: user, &io) }
-      if jobs.count >= Self.threads { return answer(request, .serverFull, empty, to: user, &io) }
-      if design.queue, request.isWrite {
-        let entry = (known?.entry ?? empty).overwritten(by: request)
-        outbox.append(entry, &io)
-        return answer(request, .queued, entry, to: user, &io)
+      let cachedCopy = seen[request.key]
+      let emptyEntry = Entry(key: request.key)
+      if design.identity, request.isForged {
+        answer(request, .denied, emptyEntry, to: user, &io)
+        return
       }
-      if design.cache, !request.isWrite, let known, now - known.time < Self.freshness {
-        return answer(request, .cached, known.entry, to: user, &io)
+      if jobs.count >= Self.threads {
+        answer(request, .serverFull, emptyEntry, to: user, &io)
+        return
+      }
+      if design.queue, request.isWrite {
+        let entry = (cachedCopy?.entry ?? emptyEntry).overwritten(by: request)
+        outbox.append(entry, &io)
+        answer(request, .queued, entry, to: user, &io)
+        return
+      }
+      if design.cache, !request.isWrite, let cachedCopy, now - cachedCopy.time < Self.freshness {
+        answer(request, .cached, cachedCopy.entry, to: user, &io)
+        return
       }
       let permit = design.breaker ? breakers[shard].admit(at: now, Self.tripping) : nil
       let stores = design.stores(of: shard, near: region)
-      jobs[request.id] = Job(request: request, user: user, permit: permit, untried: stores, newest: empty)
-      if design.breaker, permit == nil { return finish(request.id, .noStore, design, &io) }
+      jobs[request.id] = Job(
+        request: request, user: user, permit: permit, untried: stores, newest: emptyEntry)
+      if design.breaker, permit == nil {
+        finish(request.id, .noStore, design, &io)
+        return
+      }
       io.send(.accept(request.id), to: user)
       timeOut(request.id, design, &io)
     }
-    /// Asks the stores that are next, or gives up.
+
+    /// Queries the next store (or all of them, for a quorum), or gives up if none are left.
     mutating func timeOut(_ id: Int, _ design: Workshop, _ io: inout Effects<Machine>) {
       guard let job = jobs[id] else { return }
-      guard !job.untried.isEmpty else { return finish(id, job.failure, design, &io) }
-      let count = design.copying == .quorum ? job.untried.count : 1
-      io.broadcast(.lookup(job.request), to: Array(job.untried.prefix(count)))
-      jobs[id]?.untried.removeFirst(count)
-      io.setTimer(.timeout(id), after: .milliseconds(count < job.untried.count ? 250 : 1_000))
+      guard !job.untried.isEmpty else {
+        finish(id, job.failure, design, &io)
+        return
+      }
+      let fanout = design.copying == .quorum ? job.untried.count : 1
+      io.broadcast(.lookup(job.request), to: Array(job.untried.prefix(fanout)))
+      jobs[id]?.untried.removeFirst(fanout)
+      io.setTimer(.timeout(id), after: .milliseconds(fanout < job.untried.count ? 250 : 1_000))
     }
+
     mutating func receive(
       _ message: Machine.Message, from store: NodeID, _ design: Workshop, _ io: inout Effects<Machine>
     ) {
       switch message {
       case .busy(let id): jobs[id]?.failure = .storeFull
       case .found(let id, let entry) where design.copying == .async:
-        // A replica that lacks the post is no use, so the next one is asked. A cache has no such rule.
+        // This replica doesn't have the post yet, so try the next one. The cache makes no such check.
         if let request = jobs[id]?.request, !request.isWrite, entry.version < request.expected {
-          return timeOut(id, design, &io)
+          timeOut(id, design, &io)
+          return
         }
         jobs[id]?.newest = entry
         finish(id, .replica, design, &io)
@@ -201,7 +240,9 @@ extension Workshop {
       default: break
       }
     }
-    /// A majority tells its newest entry. Then a majority gets the entry that the user will be told (ABD).
+
+    /// Counts a store's response toward the current ABD phase. The first phase reads the newest entry from a
+    /// majority, and the second stores the result on a majority before the user sees it.
     private mutating func count(
       _ entry: Entry, of store: NodeID, _ id: Int, _ design: Workshop, _ io: inout Effects<Machine>
     ) {
@@ -211,13 +252,18 @@ extension Workshop {
       job.heard.append(store)
       jobs[id] = job
       guard job.heard.count > design.replicas / 2 else { return }
-      if job.isPutting || job.isUnanimous && !job.request.isWrite { return finish(id, .quorum, design, &io) }
+      // A read can skip the write-back if the whole majority returned the same version.
+      if job.isPutting || (job.isUnanimous && !job.request.isWrite) {
+        finish(id, .quorum, design, &io)
+        return
+      }
       if job.request.isWrite { job.newest = job.newest.overwritten(by: job.request) }
       job.heard = []
       job.isPutting = true
       jobs[id] = job
       io.broadcast(.put(id, job.newest), to: design.stores(of: entry.key % design.shards))
     }
+
     private mutating func finish(
       _ id: Int, _ outcome: Outcome, _ design: Workshop, _ io: inout Effects<Machine>
     ) {
@@ -228,11 +274,13 @@ extension Workshop {
         breakers[request.key % design.shards]
           .record(permit, succeeded: outcome.isAnswer, at: io.monotonic.microseconds, Self.tripping)
       }
-      if !outcome.isAnswer, design.cache, !request.isWrite, let old = seen[request.key] {
-        return answer(request, .cached, old.entry, to: job.user, &io)
+      if !outcome.isAnswer, design.cache, !request.isWrite, let staleCopy = seen[request.key] {
+        answer(request, .cached, staleCopy.entry, to: job.user, &io)
+        return
       }
       answer(request, outcome, job.newest, to: job.user, &io)
     }
+
     private mutating func answer(
       _ request: UserRequest, _ outcome: Outcome, _ entry: Entry, to user: NodeID,
       _ io: inout Effects<Machine>
@@ -244,8 +292,9 @@ extension Workshop {
     }
   }
 
-  /// One replica of one shard. It looks up one key at a time. To append an entry takes it no time.
+  /// One replica of one shard. It performs one lookup at a time, while storing an entry takes no time.
   struct Store: Sendable {
+    /// The maximum number of lookups that can be queued or running.
     static let capacity = 5
     var entries: [Int: Entry] = [:]
     private(set) var served = 0
@@ -258,18 +307,23 @@ extension Workshop {
     ) {
       switch message {
       case .lookup(let request):
-        guard lookups.count < Self.capacity else { return io.send(.busy(request.id), to: sender) }
+        guard lookups.count < Self.capacity else {
+          io.send(.busy(request.id), to: sender)
+          return
+        }
         if lookups.isEmpty { io.setTimer(.done, after: design.brief.lookup) }
         lookups.append((request, sender))
       case .put(let id, let entry):
         merge(entry)
         io.send(.putAck(id, entry), to: sender)
-      case .replicate(let first, let piece):
-        for entry in piece where entry.key % design.shards == shard { merge(entry) }
-        io.send(.ack(first + piece.count), to: sender)
+      case .replicate(let startIndex, let batch):
+        for entry in batch where entry.key % design.shards == shard { merge(entry) }
+        io.send(.ack(startIndex + batch.count), to: sender)
       default: break
       }
     }
+
+    /// Completes the lookup at the head of the queue and starts the next one.
     mutating func finish(_ design: Workshop, _ outbox: inout Outbox, _ io: inout Effects<Machine>) {
       guard let (request, server) = lookups.popFirst() else { return }
       var entry = entries[request.key] ?? Entry(key: request.key)
@@ -282,41 +336,46 @@ extension Workshop {
       io.send(.found(request.id, entry), to: server)
       if !lookups.isEmpty { io.setTimer(.done, after: design.brief.lookup) }
     }
+
     private mutating func merge(_ entry: Entry) {
       if entry.version > entries[entry.key]?.version ?? .zero { entries[entry.key] = entry }
     }
   }
 
-  /// A log of writes on the disk. It is sent to stores in its order, until each of them has confirmed it.
+  /// An on-disk log of writes, which is resent in order to each store until that store acknowledges it.
   struct Outbox: Sendable {
     private(set) var log: [Entry] = []
     private var confirmed: [NodeID: Int] = [:]
     private var isFlushing = false
-    /// The most writes that one store has ever lacked.
+    /// The most writes that any one store has ever been behind by.
     private(set) var largestLag = 0
 
-    /// How many writes some store has not confirmed.
+    /// Returns the number of writes that at least one store hasn't acknowledged.
     func backlog(_ design: Workshop) -> Int {
       log.count - (design.allStores.map { confirmed[$0] ?? 0 }.min() ?? 0)
     }
+
     mutating func append(_ entry: Entry, _ io: inout Effects<Machine>) {
       log.append(entry)
       if !isFlushing { restart(&io) }
     }
+
     mutating func restart(_ io: inout Effects<Machine>) {
       isFlushing = !log.isEmpty
       if isFlushing { io.setTimer(.flush, after: .milliseconds(500)) }
     }
+
     mutating func confirm(_ count: Int, by store: NodeID) {
       confirmed[store] = max(count, confirmed[store] ?? 0)
     }
+
     mutating func flush(to stores: [NodeID], _ io: inout Effects<Machine>) {
       isFlushing = false
       for store in stores {
-        let first = confirmed[store] ?? 0
-        guard first < log.count else { continue }
-        largestLag = max(largestLag, log.count - first)
-        io.send(.replicate(from: first, Array(log[first...])), to: store)
+        let startIndex = confirmed[store] ?? 0
+        guard startIndex < log.count else { continue }
+        largestLag = max(largestLag, log.count - startIndex)
+        io.send(.replicate(from: startIndex, Array(log[startIndex...])), to: store)
         restart(&io)
       }
     }
