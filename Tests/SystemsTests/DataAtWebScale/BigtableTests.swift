@@ -5,21 +5,25 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of `Bigtable`'s header. Nodes are 10 ms apart, and clients have 1 ms to their servers. t1 has
-/// the rows a-d and m-p, t2 has e-h and q-t, and t3 the others.
+/// Tests the behavior described in `Bigtable`'s documentation.
+///
+/// Latency is 10 ms between nodes and 1 ms from a client to its server. Initially, t1 serves rows a-d and
+/// m-p, t2 serves e-h and q-t, and t3 serves the rest.
 @Suite struct BigtableTests {
   private func world(_ script: String, until end: String = "12s") throws -> any World {
     try play("bigtable", script, until: end)
   }
+
   private func cell(_ column: String, of rows: String, in world: any World) -> Value? {
-    let place = world.column("rows", of: "tablets").firstIndex(of: .text(rows))
-    return place.map { world.column(column, of: "tablets")[$0] }
+    let index = world.column("rows", of: "tablets").firstIndex(of: .text(rows))
+    return index.map { world.column(column, of: "tablets")[$0] }
   }
+
   private func broken(_ world: any World) -> [String] {
     RunVerdict(of: world, demandsProgress: false, demandsOrder: true).violations.map(\.promise)
   }
 
-  @Test func `a change is in the log before it is in the memory and its client is told ok`() throws {
+  @Test func `a write is logged before it's applied to the memtable and acknowledged`() throws {
     let write = "1s op west write ana 20"
     let early = try world(write, until: "1015ms")
     #expect(cell("log", of: "a-d", in: early) == .text("ana=20"), "\(early.story)")
@@ -30,36 +34,36 @@ import Wording
 
   private let crash = "1s op west write ana 20\n2s crash t1\n3s op east read ana\n6s op east read ana"
 
-  @Test func `the rows of a dead server are away until another one has read their logs`() throws {
+  @Test func `a crashed server's rows are unavailable until another server replays their logs`() throws {
     let world = try world(crash)
     #expect(world.history.map(\.status) == [.ok, .timeout, .ok], "\(world.story)")
     #expect(world.history[2].output == .text("20") && broken(world) == [])
     #expect(cell("moves", of: "a-d", in: world) == .int(1) && cell("moves", of: "e-h", in: world) == .int(0))
   }
 
-  @Test func `a server that crashed has nothing of its own, and gets no tablet back`() throws {
+  @Test func `a restarted server doesn't get its tablets back`() throws {
     let world = try world(crash + "\n7s restart t1")
     #expect(world.field("t1", "serves") == .list([]), "\(world.story)")
   }
 
-  /// t1 stands still, and loses its lock. Meanwhile another server takes a change.
+  /// t1 is paused long enough to lose its lock, and the tablet's new owner accepts a write.
   private let freeze = "1s op west write ana 20\n2s freeze t1\n6s op east write ana 90\n8s thaw t1\n"
 
-  @Test func `a server that stood still asks others, because its lock is gone`() throws {
+  @Test func `a paused server notices that it lost its lock and forwards requests`() throws {
     let world = try world(freeze + "9s op west read ana\n10s op west write ana 95\n11s op east read ana")
     #expect(world.history.map(\.status) == [.ok, .ok, .ok, .ok, .ok], "\(world.story)")
     #expect(world.history[2].output == .text("90") && world.history[4].output == .text("95"))
     #expect(world.story.contains("stops serving its tablets") && broken(world) == [])
   }
 
-  @Test func `without a look at its lock, it answers from its old memory`() throws {
+  @Test func `without the lock check, a paused server serves stale reads`() throws {
     let world = try world("set check off\n" + freeze + "9s op west read ana")
     #expect(world.history[2].output == .text("20"), "\(world.story)")
     #expect(cell("stale_owner", of: "a-d", in: world) == .text("t1"))
     #expect(broken(world).contains("no read misses a write that was acknowledged before it"))
   }
 
-  @Test func `the file system refuses a change with an old token`() throws {
+  @Test func `GFS rejects a write with a stale fencing token`() throws {
     let world = try world("set check off\n" + freeze + "9s op west write ana 95")
     #expect(world.history[2].status == .timeout && world.global("late_writes") == .int(1), "\(world.story)")
     #expect(cell("log", of: "a-d", in: world) == .text("ana=20 ana=90"))
@@ -76,9 +80,9 @@ import Wording
   }
 
   @Test(.long)
-  func `random faults find the server that does not look at its lock, and nothing otherwise`() throws {
+  func `chaos finds violations only when the lock check is off`() throws {
     #expect(try found([]) == [], "netsplit chaos bigtable --seeds 0...7")
-    let careless = try found([.set(parameter: "check", to: .bool(false))])
-    #expect(careless.contains("no read misses a write that was acknowledged before it"), "--set check=off")
+    let violations = try found([.set(parameter: "check", to: .bool(false))])
+    #expect(violations.contains("no read misses a write that was acknowledged before it"), "--set check=off")
   }
 }

@@ -5,32 +5,37 @@ import Systems
 import Testing
 import Wording
 
-/// The rules of `Kafka`'s header. Nodes are 10 ms apart, and the producer has 1 ms to n1. Ana's payments go
-/// to partition 0, which n1 leads, and Ben's to partition 1, which n2 leads.
+/// Tests the behavior described in `Kafka`'s documentation.
+///
+/// Latency is 10 ms between nodes and 1 ms from the producer to n1. Ana's payments go to partition 0, led by
+/// n1, and Ben's go to partition 1, led by n2.
 @Suite struct KafkaTests {
   private let lostWrite = HistoryGuarantee.lostAcked.promise
 
   private func world(_ script: String, until end: String = "10s") throws -> any World {
     try play("kafka", script, until: end)
   }
+
   private func records(_ world: any World) -> [String] {
     world.column("record", of: "records").map(\.description)
   }
-  private func place(_ mark: String, of partition: Int = 0, in world: any World) -> Value? {
-    world.rows(of: "places")?.first { $0[0] == .int(partition) && $0[1] == .text(mark) }?[2]
+
+  private func place(_ marker: String, of partition: Int = 0, in world: any World) -> Value? {
+    world.rows(of: "places")?.first { $0[0] == .int(partition) && $0[1] == .text(marker) }?[2]
   }
+
   private func broken(_ world: any World) -> [String] {
     RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
   }
 
   // MARK: Brokers
 
-  @Test func `with acks all, a client is told ok when all in-sync replicas have its record`() throws {
+  @Test func `with acks all, a write is acknowledged once the whole ISR has it`() throws {
     let world = try world("1100ms op producer send ana 20", until: "2s")
     let operation = try #require(world.operation(by: "producer"))
-    let returned = try #require(operation.returned)
-    // 1 ms to n1, 10 ms to the followers, 10 ms until they ask for more, and 1 ms back.
-    #expect(returned - operation.invoked == .milliseconds(22), "\(world.story)")
+    let returnTime = try #require(operation.returned)
+    // 1 ms to n1, 10 ms to the followers, 10 ms for their next fetch to arrive, and 1 ms back.
+    #expect(returnTime - operation.invoked == .milliseconds(22), "\(world.story)")
     #expect(place("HW", in: world) == .int(1))
   }
 
@@ -40,44 +45,45 @@ import Wording
     1110ms crash n1
     """
 
-  @Test func `with acks one, what only the leader has is lost with it, though the client was told ok`() throws
-  {
-    let one = try world("set acks one\n" + early)
-    #expect(one.history.map(\.status) == [.ok, .ok] && records(one) == ["ana=20 x1"], "\(one.story)")
-    #expect(broken(one) == ["no acknowledged write is lost"])
-    let all = try world(early)
+  @Test func `with acks one, an acknowledged record that only the leader has is lost with it`() throws {
+    let acksOne = try world("set acks one\n" + early)
     #expect(
-      all.history.map(\.status) == [.ok, .ok] && records(all) == ["ana=20 x1", "ana=30 x1"], "\(all.story)")
-    #expect(broken(all) == [], "the producer has asked again, and n2 has taken the record")
+      acksOne.history.map(\.status) == [.ok, .ok] && records(acksOne) == ["ana=20 x1"], "\(acksOne.story)")
+    #expect(broken(acksOne) == ["no acknowledged write is lost"])
+    let acksAll = try world(early)
+    #expect(
+      acksAll.history.map(\.status) == [.ok, .ok] && records(acksAll) == ["ana=20 x1", "ana=30 x1"],
+      "\(acksAll.story)")
+    #expect(broken(acksAll) == [], "the producer retried, and n2 accepted the record")
   }
 
-  @Test func `with acks zero, a client is told ok though no leader ever gets its record`() throws {
+  @Test func `with acks zero, a record is acknowledged even if it never reaches the leader`() throws {
     let world = try world("set acks zero\n1s cut n1>n2\n1100ms op producer send ben 20", until: "3s")
     #expect(world.history[0].status == .ok && records(world) == [], "\(world.story)")
   }
 
-  @Test func `a record before the high watermark is booked, and none behind it`() throws {
+  @Test func `consumers see only the records below the high watermark`() throws {
     let script = "set acks one\n1s cut n3>n1\n1100ms op producer send ana 20"
     let early = try world(script, until: "1700ms")
     #expect(place("HW", in: early) == .int(0) && place("offset", in: early) == .int(0))
-    // n3 is silent for too long, and leaves the in-sync replicas.
+    // By now, n3 has timed out and left the ISR.
     let late = try world(script, until: "4s")
     #expect(place("HW", in: late) == .int(1) && place("offset", in: late) == .int(1), "\(late.story)")
     #expect(place("n3 out", in: late) == .int(1))
   }
 
-  @Test func `a follower that has caught up is in sync again`() throws {
+  @Test func `a follower rejoins the ISR once it has caught up`() throws {
     let world = try world("1s crash n3\n3s op producer send ana 20\n4s restart n3", until: "6s")
     #expect(place("n3 out", in: world) == nil && records(world) == ["ana=20 x1"], "\(world.story)")
   }
 
-  @Test func `with acks all, a record is refused when fewer than min_insync replicas are in sync`() throws {
+  @Test func `with acks all, a write is rejected when the ISR is smaller than min_insync`() throws {
     let script = "1s crash n2\n1s crash n3\n4s op producer send ana 20"
     #expect(try world(script).history[0].status == .refused)
     #expect(try world("set min_insync 1\n" + script).history[0].status == .ok)
   }
 
-  @Test func `a leader that comes back gives up the records that the new leader does not have`() throws {
+  @Test func `a restarted leader truncates the records that the new leader doesn't have`() throws {
     let world = try world("set acks one\n" + early + "\n4s op n2 send ana 50\n5s restart n1")
     #expect(records(world) == ["ana=20 x1", "ana=50 x1"], "\(world.story)")
     #expect(world.story.contains("truncates partition 0 to offset 1 to match n2's log"))
@@ -92,14 +98,14 @@ import Wording
     4s restart n3
     """
 
-  @Test func `nobody leads while no in-sync replica runs, and nothing is lost`() throws {
+  @Test func `a partition stays leaderless and loses nothing while its whole ISR is down`() throws {
     let world = try world(away)
     #expect(world.field("n3", "leads") == .list([]) && records(world) == ["ana=20 x1"], "\(world.story)")
     #expect(broken(world) == [])
     #expect(try self.world(away + "\n7s restart n2").field("n2", "leads") == .list([.int(0), .int(1)]))
   }
 
-  @Test func `in an unclean election a broker leads that lacks records, and they are lost`() throws {
+  @Test func `an unclean election loses the records that the new leader is missing`() throws {
     let world = try world("set unclean on\n" + away)
     #expect(
       world.field("n3", "leads") == .list([.int(0), .int(1)]) && records(world) == [], "\(world.story)")
@@ -123,7 +129,7 @@ import Wording
     #expect(broken(try world("set broker_epochs off\n" + script, until: "3s")).contains(lostWrite))
   }
 
-  @Test func `when the last in-sync replica loses its disk, the one that left before it leads`() throws {
+  @Test func `when the last ISR member loses its disk, the previous member becomes leader`() throws {
     let script = """
       100ms crash n3
       2s op producer send ana 20
@@ -132,8 +138,8 @@ import Wording
       4100ms restart n1
       4200ms restart n3
       """
-    let waiting = try self.world(script, until: "5s")
-    #expect(["n1", "n3"].allSatisfy { waiting.field($0, "leads") == .list([]) }, "\(waiting.story)")
+    let leaderless = try self.world(script, until: "5s")
+    #expect(["n1", "n3"].allSatisfy { leaderless.field($0, "leads") == .list([]) }, "\(leaderless.story)")
     let world = try world(script + "\n5s restart n2", until: "7s")
     #expect(records(world) == ["ana=20 x1"] && broken(world) == [], "\(world.story)")
     #expect(world.unmetEventualInvariants == [])
@@ -156,8 +162,8 @@ import Wording
 
   // MARK: Consumers
 
-  /// With 50 ms between the nodes, the bank books the payment 201 ms after it was sent, and consumer1 hears
-  /// of that 50 ms later.
+  /// Crashes consumer1 while it's processing a payment. With 50 ms links, the bank posts the payment 201 ms
+  /// after it's sent, and the confirmation would reach consumer1 50 ms later.
   private func crash(_ settings: String) throws -> any World {
     try world(
       settings + "\nlink all 50ms\n1100ms op producer send ana 20\n1330ms crash consumer1\n"
@@ -165,34 +171,34 @@ import Wording
       until: "8s")
   }
 
-  @Test func `an offset that is committed after the booking has a payment booked twice`() throws {
+  @Test func `committing the offset after posting duplicates a payment`() throws {
     let world = try crash("set commit after")
     #expect(records(world) == ["ana=20 x2", "ana=30 x1"], "\(world.story)")
     #expect(broken(world) == ["no payment is posted twice"])
   }
 
-  @Test func `an offset that is committed before the booking leaves a payment out`() throws {
+  @Test func `committing the offset before posting skips a payment`() throws {
     let world = try crash("set commit before")
     #expect(records(world) == ["ana=20 x0", "ana=30 x1"], "\(world.story)")
   }
 
-  @Test func `with the offset in the bank's book, each payment is booked once`() throws {
+  @Test func `storing the offset with the payment posts each payment exactly once`() throws {
     let world = try crash("set commit together")
     #expect(records(world) == ["ana=20 x1", "ana=30 x1"], "\(world.story)")
     #expect(world.field("bank", "posted") == .list([.text("ana=20"), .text("ana=30")]))
   }
 
-  @Test func `a bank that knows the payments refuses the second one`() throws {
+  @Test func `idempotency keys let the bank reject a duplicate payment`() throws {
     #expect(try records(crash("set commit after\nset idempotency on")) == ["ana=20 x1", "ana=30 x1"])
   }
 
-  @Test func `a consumer takes over the partitions of a silent one, and gives them back`() throws {
+  @Test func `a crashed consumer's partitions are reassigned until it restarts`() throws {
     let script = "1s crash consumer1\n5s restart consumer1"
     #expect(try world(script, until: "4s").field("consumer2", "reads") == .list([.int(0), .int(1)]))
     #expect(try world(script, until: "7s").field("consumer2", "reads") == .list([.int(1)]))
   }
 
-  // MARK: Under random faults
+  // MARK: Random faults
 
   private func found(_ settings: [Command]) throws -> Set<String> {
     let entry = try Catalog.netsplit.entry(named: "kafka")
@@ -204,7 +210,7 @@ import Wording
       })
   }
 
-  @Test(.long) func `chaos wipes a broker's disk, which loses records only without broker epochs`() throws {
+  @Test(.long) func `wiping a broker's disk loses records only without broker epochs`() throws {
     let entry = try Catalog.netsplit.entry(named: "kafka")
     #expect(entry.schema.guarantees.survives.contains(.reimage))
     for isOn in [true, false] {
@@ -217,11 +223,11 @@ import Wording
   }
 
   @Test(.long)
-  func `random faults find the early ok and the late offset, and break nothing without them`() throws {
+  func `chaos finds violations with acks one and commit after, but not with the defaults`() throws {
     #expect(try found([]) == [], "netsplit chaos kafka --seeds 0...9")
-    let one = try found([.set(parameter: "acks", to: .text("one"))])
-    #expect(one.contains("no acknowledged write is lost"), "--set acks=one")
-    let after = try found([.set(parameter: "commit", to: .text("after"))])
-    #expect(after.contains("no payment is posted twice"), "--set commit=after")
+    let acksOne = try found([.set(parameter: "acks", to: .text("one"))])
+    #expect(acksOne.contains("no acknowledged write is lost"), "--set acks=one")
+    let commitAfter = try found([.set(parameter: "commit", to: .text("after"))])
+    #expect(commitAfter.contains("no payment is posted twice"), "--set commit=after")
   }
 }

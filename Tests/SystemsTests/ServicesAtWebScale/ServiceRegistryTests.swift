@@ -3,56 +3,65 @@ import Sessions
 import Systems
 import Testing
 
-/// The rules of `ServiceRegistry`'s header.
+/// Tests the behavior described in `ServiceRegistry`'s documentation.
 @Suite struct ServiceRegistryTests {
   private func site(_ lines: String..., until end: String) throws -> any World {
     try play("service-registry", lines.joined(separator: "\n"), until: end)
   }
+
   private func list(_ numbers: Int...) -> Value { .list(numbers.map(Value.int)) }
+
   private func count(_ name: String, _ world: any World) -> Int {
     if case .int(let count)? = world.global(name) { count } else { -1 }
   }
 
-  @Test func `a crashed instance is asked until its lease is over and the gateway has fetched again`() throws
-  {
+  @Test func `a crashed instance stays listed until its lease expires and the gateway refreshes`() throws {
     #expect(try site("1s crash recs2", until: "9s").field("registry", "list") == list(1, 2, 3))
     let evicted = try site("1s crash recs2", until: "12s")
     #expect(evicted.field("registry", "list") == list(1, 3) && count("stale_entries", evicted) == 1)
     #expect(try site("1s crash recs2", until: "12100ms").field("gateway", "cached") == list(1, 3))
   }
-  @Test func `a retry hides a crash, and the fastest heartbeats do not`() throws {
-    let retried = try site("set retries 1", "1s crash recs2", until: "13s")
-    #expect(count("failed", retried) == 0 && count("missed", retried) == 37)
-    let fast = try site(
+
+  @Test func `a retry masks a crash, but even the fastest heartbeats don't`() throws {
+    let withRetry = try site("set retries 1", "1s crash recs2", until: "13s")
+    #expect(count("failed", withRetry) == 0 && count("missed", withRetry) == 37)
+    let withFastHeartbeats = try site(
       "set retries 0", "set heartbeat 200ms", "set refresh 200ms", "1s crash recs2", until: "3s")
-    #expect(count("failed", fast) > 0)
+    #expect(count("failed", withFastHeartbeats) > 0)
   }
-  @Test func `a gateway that avoids a silent instance asks it only once`() throws {
+
+  @Test func `a gateway that avoids unresponsive instances times out only once`() throws {
     #expect(count("missed", try site("set avoid 15s", "1s crash recs2", until: "13s")) == 1)
   }
-  @Test func `visitors notice neither the crash of the registry nor its restart`() throws {
+
+  @Test func `visitors don't notice when the registry crashes and restarts`() throws {
     let world = try site("1s crash registry", "3030ms restart registry", until: "16s")
     #expect(count("failed", world) == 0 && world.field("registry", "list") == list(1, 2, 3))
   }
-  @Test func `only self-preservation keeps a healthy service that the registry cannot hear`() throws {
+
+  @Test func `only self-preservation keeps a healthy but partitioned service listed`() throws {
     let cuts = (1...3).map { "1s cut recs\($0)-registry" }.joined(separator: "\n")
-    let kept = try site(cuts, until: "14s")
-    let emptied = try site("set preserve off", cuts, until: "14s")
-    #expect(count("failed", kept) == 0 && kept.global("preserving") == .bool(true))
-    #expect(emptied.field("gateway", "cached") == list() && !emptied.violations.isEmpty)
+    let withPreservation = try site(cuts, until: "14s")
+    let withoutPreservation = try site("set preserve off", cuts, until: "14s")
+    #expect(count("failed", withPreservation) == 0 && withPreservation.global("preserving") == .bool(true))
+    #expect(
+      withoutPreservation.field("gateway", "cached") == list() && !withoutPreservation.violations.isEmpty)
   }
-  @Test func `self-preservation keeps the dead too`() throws {
+
+  @Test func `self-preservation also keeps dead instances listed`() throws {
     #expect(count("stale_entries", try site("1s crash recs1", "1s crash recs2", until: "30s")) == 2)
     #expect(count("stale_entries", try site("set threshold 85", "1s crash recs2", until: "30s")) == 1)
   }
-  @Test(arguments: 0..<3) func `a deploy that drains for longer than a refresh loses nothing`(_ at: Int)
+
+  @Test(arguments: 0..<3) func `a deploy loses no requests if draining outlasts a refresh`(_ startSecond: Int)
     throws
   {
-    let drained = try site("\(at)s set version 2", until: "22s")
+    let drained = try site("\(startSecond)s set version 2", until: "22s")
     #expect(count("upgraded", drained) == 3 && count("missed", drained) == 0)
-    #expect(count("missed", try site("set drain 0s", "\(at)s set version 2", until: "10s")) > 0)
+    #expect(count("missed", try site("set drain 0s", "\(startSecond)s set version 2", until: "10s")) > 0)
   }
-  @Test(arguments: ["a", "a b", "a b c d e f g"]) func `other nodes do no harm`(_ names: String) throws {
+
+  @Test(arguments: ["a", "a b", "a b c d e f g"]) func `any number of nodes works`(_ names: String) throws {
     #expect(try site("nodes \(names)", "set version 2", until: "8s").violations.isEmpty)
   }
 
@@ -60,11 +69,13 @@ import Testing
     let chaos = Chaos(try Catalog.netsplit.entry(named: "service-registry"), settings: settings)
     return try seeds.compactMap { try chaos.failure(of: $0)?.violation.promise }
   }
-  @Test func `no fault that it survives breaks a promise`() throws {
+
+  @Test func `tolerated faults never violate a guarantee`() throws {
     #expect(try violations([], seeds: 0..<3) == [], "netsplit chaos service-registry --seeds 0...2")
   }
-  @Test func `chaos finds a gateway that trusts its list`() throws {
-    let found = try violations([.set(parameter: "retries", to: .int(0))], seeds: 0..<3)
-    #expect(found.contains("one unresponsive instance causes no errors if another is listed"))
+
+  @Test func `chaos finds the errors of a gateway that never retries`() throws {
+    let guarantees = try violations([.set(parameter: "retries", to: .int(0))], seeds: 0..<3)
+    #expect(guarantees.contains("one unresponsive instance causes no errors if another is listed"))
   }
 }

@@ -1,21 +1,23 @@
 import Engine
 
-/// A service that keeps photos loses fewer of them the sooner it makes lost copies anew, and the fewer copies
-/// one accident can destroy.
+/// A photo storage service whose durability depends on how fast it repairs lost copies, and on how many
+/// copies a single event can destroy.
 ///
-/// Each photo has `copies` copies, each on a disk of its own. Of 100 disks, `afr` break in a year. The
-/// building of a broken disk makes the copy anew from the others, and has it after `repair`. A photo is lost
-/// when fewer than `min_fragments` of its copies are left. With `min_fragments 5`, each copy has a fifth of
-/// the size of the photo, and any five of them give it back (an erasure code). Whoever changes `copies`,
-/// `min_fragments` or `datacenters` begins with new photos.
-/// A building burns once in `fire` years, with all its disks. So `datacenters 1` is the classic mistake: one
-/// fire destroys all copies. Users read all photos once a week. A cut network stops them, but destroys
-/// nothing.
+/// Each photo is stored as `copies` copies, each on its own disk. Every year, `afr` percent of the disks
+/// fail. The data center then rebuilds the copy from the remaining ones, which takes `repair`. A photo is
+/// lost when fewer than `min_fragments` copies remain. Values above 1 model an erasure code: with
+/// `min_fragments 5`, each copy is a fifth of the photo's size, and any five can reconstruct it. Changing
+/// `copies`, `min_fragments` or `datacenters` starts over with new photos.
 ///
-/// A second of a run is a month of the model. Only `repair` is given in the time of the model.
+/// On average, each data center burns down once every `fire` years and loses all its disks. That makes
+/// `datacenters 1` the classic mistake, because one fire destroys every copy. Users read all photos once a
+/// week. A network partition blocks their reads but destroys nothing.
 ///
-/// `nines` uses the Markov chain of Ford et al.: copies are lost and rebuilt one at a time, and some are lost
-/// together.
+/// One second of a run represents one month of model time. `repair` is the only duration that's given in
+/// model time.
+///
+/// The `nines` metric uses the Markov chain from Ford et al., in which copies fail and are rebuilt one at a
+/// time, and some failures are correlated.
 struct Durability: System {
   var copies = 3
   var needed = 1
@@ -24,14 +26,16 @@ struct Durability: System {
   var repair = Duration.seconds(6 * 3_600)
   var fire = 10_000
 
-  /// A year and a week of the model, in microseconds of a run.
+  /// One year of model time, in microseconds of run time.
   static let year: Int64 = 12_000_000
+  /// One week of model time, in microseconds of run time.
   static let week: Int64 = 230_000
-  /// So many seconds of the model are a second of a run: a twelfth of 365.25 days.
+  /// Seconds of model time per second of run time: a twelfth of 365.25 days.
   private static let month: Int64 = 2_629_800
   static let photos = KeySet(0..<160)
 
   init() {}
+
   static let description = SystemDescription(
     name: "durability", version: 2, title: "Storage durability",
     summary: "Disks fail and data centers burn while lost copies are rebuilt. One second is one month.",
@@ -41,8 +45,10 @@ struct Durability: System {
     ],
     leftOut: "disks holding more than one copy, silent corruption, and accidental deletion",
     shape: .row, nodes: ["users", "north", "east", "south"])
-  /// About four minutes of the model.
+
+  /// About four minutes of model time.
   static let latency = Duration.microseconds(100)
+
   static let parameters: [Parameter<Durability>] = [
     .count("copies", \.copies, 1...9, "how many copies of each photo are stored"),
     .count(
@@ -55,6 +61,7 @@ struct Durability: System {
     .count("afr", \.afr, 1...1_000, "the percentage of disks that fail each year (annualized failure rate)"),
     .count("fire", \.fire, 0...1_000_000, "average years between fires in a data center; 0 for never"),
   ]
+
   static let metrics: [Metric<Durability>] = [
     Metric("lost", .int, "how many of the 160 photos are permanently lost", god: true) { run in
       .int(photos.count - run.copies.whole.count)
@@ -69,6 +76,7 @@ struct Durability: System {
       .number(Double($0.system.copies) / Double($0.system.needed))
     },
   ]
+
   static let tables: [Table<Durability>] = [
     Table(
       "odds", "durability for other numbers of copies",
@@ -78,9 +86,9 @@ struct Durability: System {
       ]
     ) { run in
       (run.system.needed..<run.system.needed + 5).map { copies in
-        var other = run.system
-        other.copies = copies
-        return [.int(copies), .number(Odds(of: other, buildings: run.replicas.count - 1).nines)]
+        var settings = run.system
+        settings.copies = copies
+        return [.int(copies), .number(Odds(of: settings, buildings: run.replicas.count - 1).nines)]
       }
     },
     Table(
@@ -90,30 +98,34 @@ struct Durability: System {
         FieldSchema("copies", .text, "the symbols for twenty photos"),
       ]
     ) { run in
-      let copies = run.copies
+      let store = run.copies
       return stride(from: 0, to: photos.count, by: 20).map { first in
-        [.int(first + 1), .text((first..<first + 20).map(copies.sign).joined())]
+        [.int(first + 1), .text((first..<first + 20).map(store.sign).joined())]
       }
     },
   ]
+
   static let invariants = [
     Invariant<Site>("no photo is lost") { sites in
-      let buildings = sites.filter(\.isInUse)
-      // The disks of a building without power have their copies, too.
-      guard let first = buildings.first, buildings.count == first.settings.buildings else { return true }
-      return buildings.dropFirst().reduce(into: first.disk) { $0.formUnion($1.disk) }.whole == photos
+      let dataCenters = sites.filter(\.isInUse)
+      // A data center that's down still has its copies, so only check when all of them are running.
+      guard let first = dataCenters.first, dataCenters.count == first.settings.buildings else { return true }
+      return dataCenters.dropFirst().reduce(into: first.disk) { $0.formUnion($1.disk) }.whole == photos
     }
   ]
+
   static let eventualInvariants = [
     Invariant<Site>("users can read all photos") { sites in
-      sites.allSatisfy { $0.reads.map { $0 == photos.count } ?? true }
+      sites.compactMap(\.reads).allSatisfy { $0 == photos.count }
     },
     Invariant<Site>("every lost copy is rebuilt in time") { sites in sites.allSatisfy { !$0.isLate } },
   ]
+
   var recovery: Duration { Self.settling + .microseconds(repairTime) }
-  /// In microseconds of a run.
+  /// The duration of a repair, in microseconds of run time.
   fileprivate var repairTime: Int64 { repair.inMicroseconds / Self.month }
-  /// A thousand runs keep about a million photos for a year.
+
+  /// Requires seven nines, because a thousand runs add up to about a million photo-years.
   var unmetAssumption: String? {
     let nines = Odds(of: self, buildings: buildings).nines
     return nines < 7 ? "a photo has only \(nines) nines, so some runs lose one" : nil
@@ -122,102 +134,125 @@ struct Durability: System {
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Store>) -> Site {
     Site(id: id, nodes: nodes, self, power)
   }
+
   func adjust(_ node: inout Site) { node.adjust(self) }
 }
 
 extension Simulation<Durability> {
-  /// All copies that are on disks, also on those without power.
+  /// The copies on all disks, including those in data centers that are down.
   fileprivate var copies: Durability.Store {
     var settings = system
     settings.buildings = min(settings.buildings, replicas.count - 1)
-    return replicas.reduce(into: Durability.Store(settings)) { all, replica in
-      if let disk = replica.process?.disk ?? replica.disk { all.formUnion(disk) }
+    return replicas.reduce(into: Durability.Store(settings)) { store, replica in
+      if let disk = replica.process?.disk ?? replica.disk { store.formUnion(disk) }
     }
   }
+
   fileprivate var odds: Durability.Odds {
     process(lastAt: NodeID(0))?.odds ?? Durability.Odds(of: system, buildings: replicas.count - 1)
   }
 }
 
 extension Durability {
-  /// Copies of photos: on the disks of a building, or in a message.
+  /// A set of photo copies, either on a data center's disks or in a message.
   struct Store: Sendable, Readable {
-    /// How the photos were stored. Copies of another kind are of no use.
+    /// The layout that the photos were stored with. Copies with different layouts can't be combined.
     private let copies: Int
     private let needed: Int
     private let buildings: Int
-    /// For each copy, the photos that have it here.
+    /// For each copy number, the photos whose copy is in this set.
     private var photos: [KeySet]
 
-    /// - Parameter building: the number of a building, from 1 on, whose copies it has; nil for none. The
-    ///   copies of a photo lie in the buildings in turn, and those of the next photo begin one further on.
-    init(_ settings: Durability, of building: Int? = nil) {
+    /// Creates the set of copies that belongs in one data center.
+    ///
+    /// Each photo's copies are placed round-robin, starting one data center later than the previous photo's.
+    ///
+    /// - Parameters:
+    ///   - settings: The layout to use.
+    ///   - dataCenter: The data center's number, starting at 1, or nil for an empty set.
+    init(_ settings: Durability, of dataCenter: Int? = nil) {
       let copies = settings.copies
-      let buildings = settings.buildings
+      let dataCenters = settings.buildings
       self.copies = copies
       needed = settings.needed
-      self.buildings = buildings
+      buildings = dataCenters
       photos = (0..<copies).map { copy in
-        guard let building else { return KeySet() }
-        return KeySet((0..<Durability.photos.count).filter { ($0 + copy) % buildings == building - 1 })
+        guard let dataCenter else { return KeySet() }
+        return KeySet((0..<Durability.photos.count).filter { ($0 + copy) % dataCenters == dataCenter - 1 })
       }
     }
+
     func fits(_ other: Store) -> Bool {
       (copies, needed, buildings) == (other.copies, other.needed, other.buildings)
     }
+
     var count: Int { photos.reduce(0) { $0 + $1.count } }
     var isEmpty: Bool { photos.allSatisfy(\.isEmpty) }
-    /// The photos that these copies are enough for.
+    /// The photos that can be reconstructed from these copies.
     var whole: KeySet { KeySet.inAtLeast(needed, of: photos) }
-    /// The photos that have a copy here.
+    /// The photos that have at least one copy in this set.
     var all: KeySet { KeySet.inAtLeast(1, of: photos) }
+
+    /// Returns `.` if the photo has all its copies, `x` if it's lost, and otherwise the number remaining.
     func sign(of photo: Int) -> String {
-      let left = photos.count { $0.contains(photo) }
-      return left < needed ? "x" : left == copies ? "." : "\(left)"
+      let remaining = photos.count { $0.contains(photo) }
+      if remaining < needed { return "x" }
+      return remaining == copies ? "." : "\(remaining)"
     }
 
     mutating func formUnion(_ other: Store) {
       guard fits(other) else { return }
       for copy in photos.indices { photos[copy].formUnion(other.photos[copy]) }
     }
+
     mutating func subtract(_ other: Store) {
       for copy in photos.indices { photos[copy].subtract(other.photos[copy]) }
     }
-    /// The copies of these photos, or only one copy of them.
-    func intersection(_ some: KeySet, copy: Int? = nil) -> Store {
-      var part = self
-      for place in photos.indices {
-        part.photos[place] = copy ?? place == place ? photos[place].intersection(some) : KeySet()
+
+    /// Returns the copies of the selected photos, optionally restricted to one copy number.
+    func intersection(_ selection: KeySet, copy: Int? = nil) -> Store {
+      var result = self
+      for index in photos.indices {
+        let isIncluded = copy == nil || copy == index
+        result.photos[index] = isIncluded ? photos[index].intersection(selection) : KeySet()
       }
-      return part
+      return result
     }
-    /// People read how many there are.
+
     var fields: [Field] { [Field(name: "count", value: .int(count))] }
   }
 
-  /// The users, or a building with its disks.
+  /// The users (the first node) or a data center.
   struct Site: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
       case fetch(KeySet), photos(Store)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case week, damage, repair }
+
     /// Copies that were lost at the same time.
-    private struct Loss: Sendable { let time: Int64, copies: Store }
+    private struct Loss: Sendable {
+      let time: Int64
+      let copies: Store
+    }
 
     private let id: NodeID
     private let nodes: [NodeID]
     fileprivate private(set) var settings: Durability
     fileprivate private(set) var odds: Odds
     private(set) var disk: Store
-    /// Copies from other buildings, for the photos that have to be made anew here. With users: all that came
-    /// this week; nil if they have not asked.
+    /// On a data center, the copies fetched from the others for pending repairs. On the users' node, the
+    /// copies received this week. Nil if nothing has been fetched.
     private var fetched: Store?
-    /// Copies whose repair goes on, the oldest first.
+    /// The losses that are still being repaired, oldest first.
     private var losses: [Loss] = []
-    /// Copies whose repair should be over. If `overdue` has any, it has got none of them since `waiting`.
+    /// Copies whose repair time has elapsed, but that haven't been rebuilt yet.
     private var overdue: Store
+    /// When `overdue` was last empty or last shrank, in microseconds.
     private var waiting: Int64 = 0
+    /// On the users' node, how many photos were readable last week.
     fileprivate private(set) var reads: Int?
     private var now: Int64 = 0
     private var nextWeek: Int64 = 0
@@ -232,24 +267,29 @@ extension Durability {
       adjust(settings, isNew: true)
       switch power {
       case .first: break
-      case .restart(let kept) where kept.fits(disk): disk = kept
+      case .restart(let savedDisk) where savedDisk.fits(disk): disk = savedDisk
       case .restart, .wiped: disk = Store(self.settings)
       }
     }
+
+    /// Applies new settings, and starts over with a full set of copies if the node or the layout is new.
     fileprivate mutating func adjust(_ settings: Durability, isNew: Bool = false) {
       self.settings = settings
       self.settings.buildings = min(settings.buildings, nodes.count - 1)
       if isUsers { odds = Odds(of: settings, buildings: nodes.count - 1) }
       guard isNew || !disk.fits(Store(self.settings)) else { return }
-      (disk, overdue, fetched, losses) = (own, Store(self.settings), nil, [])
+      disk = own
+      overdue = Store(self.settings)
+      fetched = nil
+      losses = []
     }
 
     private var isUsers: Bool { id.index == 0 }
     fileprivate var isInUse: Bool { !isUsers && id.index <= settings.buildings }
-    /// What should be on its disks.
+    /// The copies that belong in this data center.
     private var own: Store { Store(settings, of: isInUse ? id.index : nil) }
     private var others: [NodeID] { nodes.dropFirst().prefix(settings.buildings).filter { $0 != id } }
-    /// Whether a copy is missing for much longer than a repair takes.
+    /// Whether overdue repairs have made no progress for more than a second of run time.
     fileprivate var isLate: Bool { !overdue.isEmpty && waiting + 1_000_000 < now }
 
     static let fields: [NodeField<Site>] = [
@@ -263,12 +303,19 @@ extension Durability {
         $0.reads.map(Value.int) ?? .none
       },
     ]
-    var badge: Badge { Badge(isUsers ? years : isInUse ? "" : "OFF") }
+
+    var badge: Badge {
+      if isUsers { return Badge(years) }
+      return Badge(isInUse ? "" : "OFF")
+    }
+
     private var missingCopies: Int { losses.reduce(overdue.count) { $0 + $1.copies.count } }
-    /// The time of the model: `2.5 y`.
+
+    /// The elapsed model time, such as `2.5 y`. It's empty once it no longer fits in a badge.
     private var years: String {
       let tenths = (now * 10 + Durability.year / 2) / Durability.year
-      return tenths < 100 ? "\(tenths / 10).\(tenths % 10) y" : tenths < 10_000 ? "\(tenths / 10) y" : ""
+      if tenths < 100 { return "\(tenths / 10).\(tenths % 10) y" }
+      return tenths < 10_000 ? "\(tenths / 10) y" : ""
     }
 
     mutating func start(_ io: inout Effects<Self>) {
@@ -278,6 +325,7 @@ extension Durability {
       lose(missing, &io)
       goOn(&io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch timer {
@@ -290,6 +338,7 @@ extension Durability {
       case .repair: repair(&io)
       }
     }
+
     private mutating func goOn(_ io: inout Effects<Self>) {
       if isUsers {
         fetched = Store(settings)
@@ -301,12 +350,13 @@ extension Durability {
       io.setTimer(.week, after: .microseconds(Durability.week))
       awaitDamage(&io)
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch message {
       case .fetch(let photos):
-        let found = disk.intersection(photos)
-        if !found.isEmpty { io.send(.photos(found), to: sender) }
+        let matches = disk.intersection(photos)
+        if !matches.isEmpty { io.send(.photos(matches), to: sender) }
       case .photos(let copies) where isUsers: fetched?.formUnion(copies)
       case .photos(let copies):
         if fetched == nil { fetched = Store(settings) }
@@ -315,38 +365,42 @@ extension Durability {
       }
     }
 
-    // MARK: Damage
+    // MARK: Failures
 
-    /// How often disks break in all buildings, and how often this one burns, in a million years.
+    /// The expected failures per million years: of disks in all data centers, and of this one by fire.
     private var rates: (disks: Int64, fire: Int64) {
       guard isInUse else { return (0, 0) }
       let disks = Int64(settings.copies * Durability.photos.count * settings.afr) * 10_000
       return (disks, settings.fire == 0 ? 0 : 1_000_000 / Int64(settings.fire))
     }
-    /// Draws the time of the next damage, and waits for it if it comes in this week. What comes later is
-    /// drawn anew, with the settings of then. This changes no probability, because such a time does not
-    /// depend on how long one has waited.
+
+    /// Samples the time of the next failure, and sets a timer if it falls within this week. Otherwise it's
+    /// resampled next week, with the settings in effect then. That doesn't bias the result, because the
+    /// exponential distribution is memoryless.
     private mutating func awaitDamage(_ io: inout Effects<Self>) {
       let rate = rates.disks + rates.fire
       guard rate > 0 else { return }
-      let time = io.random.exponential(mean: .microseconds(Durability.year * 1_000_000 / rate))
-      if now + time.inMicroseconds < nextWeek { io.setTimer(.damage, after: time) }
+      let delay = io.random.exponential(mean: .microseconds(Durability.year * 1_000_000 / rate))
+      if now + delay.inMicroseconds < nextWeek { io.setTimer(.damage, after: delay) }
     }
+
     private mutating func damage(_ io: inout Effects<Self>) {
       let rates = rates
       guard rates.disks > 0 else { return }
       if io.random.below(rates.disks + rates.fire) < rates.fire {
         io.note("burns down, destroying \(disk.count) copies")
-        return lose(disk, &io)
+        lose(disk, &io)
+        return
       }
       let copy = Int(io.random.below(Int64(settings.copies)))
       let photo = Int(io.random.below(Int64(Durability.photos.count)))
-      let broken = disk.intersection(KeySet([photo]), copy: copy)
-      // The disk may be in another building, or be broken already.
-      if broken.isEmpty { return }
+      let lostCopy = disk.intersection(KeySet([photo]), copy: copy)
+      // The disk may be in another data center, or may have failed already.
+      if lostCopy.isEmpty { return }
       io.note("loses a disk holding a copy of photo \(photo + 1)")
-      lose(broken, &io)
+      lose(lostCopy, &io)
     }
+
     private mutating func lose(_ copies: Store, _ io: inout Effects<Self>) {
       if copies.isEmpty { return }
       disk.subtract(copies)
@@ -361,16 +415,20 @@ extension Durability {
         io.setTimer(.repair, after: .microseconds(max(0, next.time + settings.repairTime - now)))
       }
     }
-    /// Makes anew what is due. For what the copies here are not enough, it asks the other buildings.
+
+    /// Rebuilds the copies that are due, and queries the other data centers for any that can't be rebuilt
+    /// from local copies.
     private mutating func repair(_ io: inout Effects<Self>) {
-      let due = losses.prefix { $0.time + settings.repairTime <= now }
+      let dueLosses = losses.prefix { $0.time + settings.repairTime <= now }
       if overdue.isEmpty { waiting = now }
-      for loss in due { overdue.formUnion(loss.copies) }
-      losses.removeFirst(due.count)
+      for loss in dueLosses { overdue.formUnion(loss.copies) }
+      losses.removeFirst(dueLosses.count)
       mend()
       if !overdue.isEmpty { io.broadcast(.fetch(overdue.all), to: others) }
       awaitRepair(&io)
     }
+
+    /// Rebuilds every overdue copy that the local and fetched copies are enough to reconstruct.
     private mutating func mend() {
       guard !overdue.isEmpty else {
         fetched = nil
@@ -378,11 +436,11 @@ extension Durability {
       }
       var sources = disk
       if let fetched { sources.formUnion(fetched) }
-      let made = overdue.intersection(sources.whole)
-      disk.formUnion(made)
-      overdue.subtract(made)
-      if !made.isEmpty { waiting = now }
-      // What was fetched for one repair must not help in a later one.
+      let rebuiltCopies = overdue.intersection(sources.whole)
+      disk.formUnion(rebuiltCopies)
+      overdue.subtract(rebuiltCopies)
+      if !rebuiltCopies.isEmpty { waiting = now }
+      // Drop fetched copies that are no longer needed, so that a later repair can't rely on them.
       fetched = fetched?.intersection(overdue.all)
     }
   }

@@ -1,8 +1,8 @@
 import Engine
 
-/// The metadata that Kafka's controller keeps, and its rules for the ISR and for electing leaders.
+/// The controller's metadata, and its rules for maintaining the ISR and electing leaders.
 extension Kafka {
-  /// Who leads a partition, in which epoch, and who is in sync. Each change has a version.
+  /// A partition's leader, leader epoch and ISR. `version` goes up with every change.
   struct Leadership: Equatable, Sendable {
     var leader: NodeID?
     private(set) var inSync: [NodeID]
@@ -13,12 +13,12 @@ extension Kafka {
     var version = 1
 
     mutating func setInSync(_ replicas: [NodeID], minimum: Int) {
-      let complete = inSync + eligible
-      eligible = replicas.count >= minimum ? [] : complete.filter { !replicas.contains($0) }
+      let upToDateReplicas = inSync + eligible
+      eligible = replicas.count >= minimum ? [] : upToDateReplicas.filter { !replicas.contains($0) }
       inSync = replicas
     }
 
-    /// Takes a restarted broker out of the ISR, since it may have lost records.
+    /// Removes a restarted broker from the ISR, since it may have lost records.
     fileprivate mutating func remove(_ broker: NodeID, isWiped: Bool, minimum: Int) {
       setInSync(inSync.filter { $0 != broker }, minimum: minimum)
       if leader == broker { leader = nil }
@@ -28,17 +28,17 @@ extension Kafka {
 
     /// Drops dead brokers from the ISR, and replaces the leader if it's one of them.
     ///
-    /// - Returns: whether the election was unclean, so that the new leader may lack committed records.
-    mutating func elect(among alive: [NodeID], _ settings: Kafka) -> Bool {
-      setInSync(inSync.filter(alive.contains), minimum: settings.minInSync)
+    /// - Returns: Whether the election was unclean, meaning that the new leader may lack committed records.
+    mutating func elect(among liveNodes: [NodeID], _ settings: Kafka) -> Bool {
+      setInSync(inSync.filter(liveNodes.contains), minimum: settings.minInSync)
       if let leader, inSync.contains(leader) { return false }
-      let clean = inSync.first ?? eligible.first(where: alive.contains)
-      leader = clean ?? (settings.unclean ? brokers.first(where: alive.contains) : nil)
+      let cleanCandidate = inSync.first ?? eligible.first(where: liveNodes.contains)
+      leader = cleanCandidate ?? (settings.unclean ? brokers.first(where: liveNodes.contains) : nil)
       guard let leader else { return false }
       epoch += 1
       if inSync.isEmpty { setInSync([leader], minimum: settings.minInSync) }
-      if clean == nil { eligible = [] }
-      return clean == nil
+      if cleanCandidate == nil { eligible = [] }
+      return cleanCandidate == nil
     }
   }
 
@@ -50,19 +50,22 @@ extension Kafka {
     var epoch = 0
   }
 
-  /// What the controller has decided, and the offsets that consumers have committed.
+  /// The cluster metadata that the controller broadcasts, including the consumer group's committed offsets.
   struct Cluster: Sendable {
+    /// The metadata's version, which goes up with every broadcast.
     var change = 1
+    /// The consumer group's generation, which goes up with every rebalance.
     var generation = 1
     var partitions = (0..<Kafka.partitions).map { Leadership(leader: brokers[$0], inSync: brokers) }
+    /// The live members of the consumer group.
     var readers = consumers
     var offsets = Array(repeating: 0, count: Kafka.partitions)
     var registrations = brokers.map { _ in Registration() }
 
-    /// The share of a consumer.
+    /// Returns the partitions assigned to `consumer`. They're distributed round-robin.
     func partitions(of consumer: NodeID) -> [Int] {
-      guard let place = readers.firstIndex(of: consumer) else { return [] }
-      return partitions.indices.filter { $0 % readers.count == place }
+      guard let position = readers.firstIndex(of: consumer) else { return [] }
+      return partitions.indices.filter { $0 % readers.count == position }
     }
 
     /// Gives a restarted broker a new broker epoch and removes it from every ISR.
@@ -71,7 +74,7 @@ extension Kafka {
       registrations[broker.index].epoch += 1
       for partition in partitions.indices {
         partitions[partition].remove(broker, isWiped: isWiped, minimum: minInSync)
-        // This voids ISR changes in flight, which may rest on what the old process had fetched (KIP-903).
+        // Invalidate in-flight ISR changes, which may be based on what the old process fetched (KIP-903).
         partitions[partition].version += 1
       }
     }

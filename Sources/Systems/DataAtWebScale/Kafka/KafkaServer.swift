@@ -1,35 +1,22 @@
 import Engine
 
 extension Kafka {
-  /// What a client has sent, and the epoch of the leader that took it. The number of its operation tells
-  /// equal records apart.
-  struct Record: Hashable, Sendable, CustomStringConvertible {
-    let key: String
-    let value: String
-    let call: Int
-    var epoch = 0
-    var description: String { "\(key)=\(value)" }
-  }
-  /// The records of a partition on a broker. Those before the high watermark are on all in-sync replicas.
-  struct Log: Sendable { var records: [Record] = [], watermark = 0 }
-  /// A payment that the bank has booked: a record, and its place in its partition.
-  struct Line: Equatable, Sendable { let record: Record, partition: Int, index: Int }
-
-  /// A broker, the controller, a consumer or the bank.
+  /// A broker, the controller, a consumer or the bank, depending on its ID.
   struct Server: Node {
     typealias Request = Kafka.Request
     enum Timer: String, CaseIterable, NamedKinds { case heartbeat }
+
     enum Message: NamedKinds {
-      /// A node runs, and has heard of so many changes.
+      /// Reports that a node is alive, and which metadata version it has.
       case heartbeat(change: Int)
       case metadata(Cluster)
-      /// A leader wants other replicas to be in sync than those of this version.
+      /// A leader's request to change the ISR. It's ignored unless `version` is still current.
       case alterISR(partition: Int, inSync: [NodeID], version: Int)
       case forward(Record, CallID)
-      /// Asks for the records from a place on. `after` is the epoch of the record before it.
+      /// Requests the records starting at offset `from`. `after` is the epoch of the preceding record.
       case fetch(partition: Int, from: Int, after: Int, watermark: Int, epoch: Int, brokerEpoch: Int)
       case records([Record], partition: Int, from: Int, watermark: Int, epoch: Int)
-      /// What the follower holds from `to` on is not what the leader holds.
+      /// Tells a follower that its log diverges from the leader's at offset `to`.
       case truncate(to: Int, partition: Int, from: Int, after: Int, epoch: Int)
       case post(Line)
       case posted(partition: Int, offset: Int)
@@ -38,55 +25,62 @@ extension Kafka {
       /// A broker has restarted, and won't lead or fetch until the controller knows.
       case register(incarnation: Int, isWiped: Bool)
     }
+
+    /// A node's persistent state. Each role uses only some of the properties.
     struct Disk: Sendable, Readable {
-      /// What the controller has decided, as far as this node knows.
+      /// The latest metadata that this node has seen.
       var cluster = Cluster()
       var logs = Array(repeating: Log(), count: partitions)
-      /// On a leader, the in-sync replicas that it wants, until the controller has answered.
+      /// On a leader, each partition's proposed ISR. It's empty unless a proposal is outstanding.
       var proposals: [[NodeID]] = Array(repeating: [], count: partitions)
-      /// How many records a leader had when its epoch began.
+      /// On a leader, each partition's log length at the start of the current epoch.
       var starts = Array(repeating: 0, count: partitions)
+      /// On the bank, the payments posted so far.
       var lines: [Line] = []
       /// Whether this disk replaced a lost one, and the controller hasn't been told yet.
       var isWiped = false
+
       var fields: [Field] {
         let leaders = cluster.partitions.map { $0.leader.map(Value.node) ?? .none }
         let logs = logs.enumerated().map { index, log in
           Field(name: "log \(index)", value: .list(log.records.map { .text("\($0)") }))
         }
-        let booked = Field(name: "posted", value: .list(lines.map { .text("\($0.record)") }))
-        return [Field(name: "leaders", value: .list(leaders))] + logs + [booked]
+        let payments = Field(name: "posted", value: .list(lines.map { .text("\($0.record)") }))
+        return [Field(name: "leaders", value: .list(leaders))] + logs + [payments]
       }
     }
-    /// What a leader knows of a node that fetches from it. Open: the node waits for something new.
+
+    /// What a leader knows about a follower or consumer from its latest fetch.
     struct Fetch: Sendable {
+      /// When the follower last had the leader's whole log.
       var caughtUp: Instant
+      /// The requested offset, or -1 if the node hasn't fetched yet.
       var from = -1
       var watermark = 0
+      /// Whether the fetch is being held until there's something new to return.
       var isOpen = false
     }
-    struct Pending: Sendable { let call: CallID, partition: Int, index: Int }
-    enum Step: Sendable { case fetch, post, commit }
-    /// What a consumer does in a partition, with the record at this index. Old: since the last heartbeat.
-    struct Reading: Sendable {
-      var index: Int
-      var step = Step.fetch
-      var record: Record? = nil
-      var isOld = false
+
+    /// A write with `acks all` that's waiting for the high watermark to pass it.
+    struct Pending: Sendable {
+      let call: CallID
+      let partition: Int
+      let index: Int
     }
 
     let id: NodeID
     var settings: Kafka
     private(set) var disk: Disk
-    /// On a leader: who fetches, by partition and node, and which clients wait for the high watermark.
+    /// On a leader, the latest fetches, indexed by partition and then by node.
     private var fetches: [[Fetch]] = []
     private var pending: [Pending] = []
-    private var readings: [Reading?] = Array(repeating: nil, count: partitions)
-    /// On the controller: when it has heard last of each node.
+    private var consumer = Consumer()
+    /// On the controller, when each node was last heard from.
     private var heard: [Instant] = []
-    /// On the bank: whether it has booked a payment twice.
+    /// On the bank, whether any payment has been posted twice.
     private(set) var hasDoubled = false
-    /// On a broker: what tells this process from earlier ones. After a restart it's nil until `start`.
+    /// On a broker, a number that distinguishes this process from earlier ones. After a restart, it's nil
+    /// until `start` runs.
     private var incarnation: Int?
 
     init(id: NodeID, settings: Kafka, _ power: PowerOn<Disk>) {
@@ -95,14 +89,16 @@ extension Kafka {
       disk = Disk()
       switch power {
       case .first: incarnation = 0
-      case .restart(let saved): disk = saved
+      case .restart(let savedDisk): disk = savedDisk
       case .wiped: disk.isWiped = true
       }
-      // A consumer asks for the offsets, because others may have read on.
+      // A consumer starts without metadata, because the group may have committed newer offsets.
       if consumers.contains(id) { self.disk.cluster = Cluster(change: 0, generation: 0, readers: []) }
     }
+
     private var cluster: Cluster { disk.cluster }
     var leads: [Int] { disk.logs.indices.filter { cluster.partitions[$0].leader == id && !mustRegister } }
+
     private var mustRegister: Bool {
       settings.brokerEpochs && brokers.contains(id)
         && cluster.registrations[id.index].incarnation != incarnation
@@ -113,32 +109,40 @@ extension Kafka {
         .list($0.leads.map(Value.int))
       },
       NodeField("reads", .list(.int), "on a consumer: its assigned partitions") {
-        .list($0.reads.map(Value.int))
+        .list($0.consumer.assignedPartitions.map(Value.int))
       },
       NodeField(
         "posted", .list(.text), "on the bank: the payments it has processed, oldest first"
       ) { node in .list(node.disk.lines.map { .text($0.record.description) }) },
     ]
+
     var badge: Badge { leads.isEmpty ? Badge() : Badge("LEAD", tone: .strong) }
-    private var reads: [Int] { readings.indices.filter { readings[$0] != nil } }
+
+    // MARK: Handlers
+
     mutating func start(_ io: inout Effects<Self>) {
       if incarnation == nil { incarnation = 1 + Int(io.random.below(1_000_000_000)) }
       heard = Array(repeating: io.monotonic, count: nodes)
       fetches = heard.map { now in Array(repeating: Fetch(caughtUp: now), count: nodes) }
       wake(.heartbeat, &io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       io.setTimer(.heartbeat, after: .milliseconds(250))
-      if id == controller { return elect(&io) }
+      if id == controller {
+        elect(&io)
+        return
+      }
       if id == bank { return }
       if mustRegister, let incarnation {
-        return io.send(.register(incarnation: incarnation, isWiped: disk.isWiped), to: controller)
+        io.send(.register(incarnation: incarnation, isWiped: disk.isWiped), to: controller)
+        return
       }
       disk.isWiped = false
       io.send(.heartbeat(change: cluster.change), to: controller)
       for partition in 0..<partitions {
         if consumers.contains(id) {
-          actAgain(partition, &io)
+          consumer.retryIfStalled(partition, in: cluster, mode: settings.commit, &io)
         } else if leads.contains(partition) {
           review(partition, &io)
         } else {
@@ -146,21 +150,23 @@ extension Kafka {
         }
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .heartbeat(let change):
         heard[sender.index] = io.monotonic
         if change < cluster.change { io.send(.metadata(cluster), to: sender) }
       case .register(let incarnation, let isWiped): register(sender, incarnation, isWiped: isWiped, &io)
-      case .metadata(let new): if new.change > cluster.change { adopt(new, &io) }
+      case .metadata(let metadata):
+        if metadata.change > cluster.change { adopt(metadata, &io) }
       case .alterISR(let partition, let inSync, let version):
         guard cluster.partitions[partition].version == version else { return }
-        let alive = inSync.filter { $0 == sender || isAlive($0, io) }
-        disk.cluster.partitions[partition].setInSync(alive, minimum: settings.minInSync)
+        let liveReplicas = inSync.filter { $0 == sender || isAlive($0, io) }
+        disk.cluster.partitions[partition].setInSync(liveReplicas, minimum: settings.minInSync)
         disk.cluster.partitions[partition].version += 1
         tellAll(&io)
       case .forward(let record, let call):
-        // Who does not lead drops it, because two brokers could hand it to each other for ever.
+        // Never forward twice, or two brokers with stale metadata could bounce the record forever.
         if leads.contains(Kafka.partition(of: record.key)) { take(record, call, &io) }
       case .fetch(let partition, let from, let after, let watermark, let epoch, let brokerEpoch):
         guard leads.contains(partition) else { return }
@@ -173,37 +179,44 @@ extension Kafka {
         {
           follow(fetch, after: after, partition, by: sender, &io)
         }
-      case .records(let new, let partition, let from, let watermark, let epoch):
-        consumers.contains(id)
-          ? begin(new[0], partition, from, &io) : append(new, partition, from, watermark, epoch, &io)
+      case .records(let records, let partition, let from, let watermark, let epoch):
+        if consumers.contains(id) {
+          consumer.process(records[0], at: from, of: partition, in: cluster, mode: settings.commit, &io)
+        } else {
+          append(records, partition, from, watermark, epoch, &io)
+        }
       case .truncate(let to, let partition, let from, let after, let epoch):
         guard disk.logs[partition].records.last?.epoch == after, fits(partition, from, epoch) else { return }
         io.note("truncates partition \(partition) to offset \(to) to match \(sender)'s log")
         disk.logs[partition].records.removeLast(from - to)
         disk.logs[partition].watermark = min(disk.logs[partition].watermark, to)
         fetch(partition, &io)
-      case .post(let line): book(line, for: sender, &io)
-      case .posted(let partition, let offset): end(.post, partition, offset, &io)
+      case .post(let entry): book(entry, for: sender, &io)
+      case .posted(let partition, let offset):
+        consumer.complete(.post, of: partition, nextOffset: offset, in: cluster, mode: settings.commit, &io)
       case .commit(let partition, let offset):
         guard cluster.partitions(of: sender).contains(partition) else { return }
         disk.cluster.offsets[partition] = max(cluster.offsets[partition], offset)
         io.send(.committed(partition: partition, offset: offset), to: sender)
-      case .committed(let partition, let offset): end(.commit, partition, offset, &io)
+      case .committed(let partition, let offset):
+        consumer.complete(.commit, of: partition, nextOffset: offset, in: cluster, mode: settings.commit, &io)
       }
     }
+
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard case .send(let key, let value) = request else { return }
       if brokers.contains(id) {
         if settings.acks == .zero { io.reply(.none, to: call) }
         take(Record(key: key, value: value, call: call.number), call, &io)
       } else if call.attempt == 1 {
-        // Later attempts get no answer, because a broker may have taken the record by now.
+        // Refuse only the first attempt, because a broker may already have accepted an earlier one.
         io.reply(.text("ask a broker"), to: call, .refused)
       }
     }
 
-    // MARK: A broker that leads
+    // MARK: Leader
 
+    /// Appends a producer's record, unless it's a retry. Forwards it if another broker leads its partition.
     private mutating func take(_ record: Record, _ call: CallID, _ io: inout Effects<Self>) {
       let partition = Kafka.partition(of: record.key)
       let state = cluster.partitions[partition]
@@ -211,218 +224,180 @@ extension Kafka {
         if let leader = state.leader, leader != id { io.send(.forward(record, call), to: leader) }
         return
       }
-      let known = disk.logs[partition].records.firstIndex { $0.call == record.call }
-      let index = known ?? disk.logs[partition].records.count
-      if known == nil {
+      let existingOffset = disk.logs[partition].records.firstIndex { $0.call == record.call }
+      let offset = existingOffset ?? disk.logs[partition].records.count
+      if existingOffset == nil {
         if settings.acks == .all, state.inSync.count < settings.minInSync {
-          return io.reply(.text("not enough replicas"), to: call, .refused)
+          io.reply(.text("not enough replicas"), to: call, .refused)
+          return
         }
         disk.logs[partition].records.append(record)
-        disk.logs[partition].records[index].epoch = state.epoch
+        disk.logs[partition].records[offset].epoch = state.epoch
       }
       if settings.acks == .one { io.reply(.none, to: call) }
-      if settings.acks == .all { pending.append(Pending(call: call, partition: partition, index: index)) }
+      if settings.acks == .all { pending.append(Pending(call: call, partition: partition, index: offset)) }
       advance(partition, &io)
     }
-    /// Notes how far a follower is, or tells it from where on its log is another one.
+
+    /// Records a follower's progress, or tells it to truncate if its log has diverged.
     private mutating func follow(
-      _ fetch: Fetch, after: Int, _ partition: Int, by follower: NodeID, _ io: inout Effects<Self>
+      _ fetch: Fetch, after previousEpoch: Int, _ partition: Int, by follower: NodeID,
+      _ io: inout Effects<Self>
     ) {
       let records = disk.logs[partition].records
-      let from = fetch.from
-      if from > 0, from > records.count || records[from - 1].epoch != after {
-        // The end of the last epoch that both may have (KIP-101).
-        let end = records.lastIndex { $0.epoch <= after }.map { $0 + 1 } ?? 0
+      let offset = fetch.from
+      if offset > 0, offset > records.count || records[offset - 1].epoch != previousEpoch {
+        // Find the end of the latest epoch that both logs may share (KIP-101).
+        let epochEnd = records.lastIndex { $0.epoch <= previousEpoch }.map { $0 + 1 } ?? 0
         let epoch = cluster.partitions[partition].epoch
-        let to = min(end, from - 1)
-        return io.send(
-          .truncate(to: to, partition: partition, from: from, after: after, epoch: epoch), to: follower)
+        let divergenceOffset = min(epochEnd, offset - 1)
+        io.send(
+          .truncate(
+            to: divergenceOffset, partition: partition, from: offset, after: previousEpoch, epoch: epoch),
+          to: follower)
+        return
       }
-      let last = fetches[partition][follower.index]
+      let previousFetch = fetches[partition][follower.index]
       fetches[partition][follower.index] = fetch
-      if from < records.count { fetches[partition][follower.index].caughtUp = last.caughtUp }
+      if offset < records.count { fetches[partition][follower.index].caughtUp = previousFetch.caughtUp }
       review(partition, &io)
       advance(partition, &io)
     }
-    /// Moves the high watermark to what all in-sync replicas have, and answers who waits for that.
+
+    /// Advances the high watermark to the offset that the whole ISR has reached, then completes any writes
+    /// and fetches that were waiting for it.
     private mutating func advance(_ partition: Int, _ io: inout Effects<Self>) {
       let records = disk.logs[partition].records
       let state = cluster.partitions[partition]
-      // A replica that may be in sync soon counts as well, because the controller may let it lead.
-      let ends = (state.inSync + disk.proposals[partition]).map {
+      // Proposed members count too, because the controller may already consider them electable.
+      let logEnds = (state.inSync + disk.proposals[partition]).map {
         $0 == id ? records.count : fetches[partition][$0.index].from
       }
-      let isSafe = state.inSync.count >= settings.minInSync
+      let hasMinInSync = state.inSync.count >= settings.minInSync
       // Nothing is committed while the ISR is too small, so the eligible replicas stay complete (KIP-966).
-      let watermark = max(disk.logs[partition].watermark, isSafe ? ends.min() ?? 0 : 0)
+      let watermark = max(disk.logs[partition].watermark, hasMinInSync ? logEnds.min() ?? 0 : 0)
       disk.logs[partition].watermark = watermark
-      let isDone = { (item: Pending) in isSafe && item.partition == partition && item.index < watermark }
-      for item in pending where isDone(item) { io.reply(.none, to: item.call) }
-      pending.removeAll(where: isDone)
-      for (place, fetch) in fetches[partition].enumerated() where fetch.isOpen {
-        let isFollower = place < brokers.count
+      let isCommitted = { (write: Pending) in
+        hasMinInSync && write.partition == partition && write.index < watermark
+      }
+      for write in pending where isCommitted(write) { io.reply(.none, to: write.call) }
+      pending.removeAll(where: isCommitted)
+      for (nodeIndex, fetch) in fetches[partition].enumerated() where fetch.isOpen {
+        let isFollower = nodeIndex < brokers.count
         let end = isFollower ? records.count : watermark
         guard end > fetch.from || isFollower && watermark > fetch.watermark else { continue }
-        fetches[partition][place].isOpen = false
+        fetches[partition][nodeIndex].isOpen = false
         io.send(
           .records(
             Array(records[fetch.from..<end]), partition: partition, from: fetch.from, watermark: watermark,
-            epoch: state.epoch), to: NodeID(place))
+            epoch: state.epoch), to: NodeID(nodeIndex))
       }
     }
-    /// Asks the controller for other in-sync replicas when a follower has fallen behind or has caught up.
+
+    /// Proposes a new ISR to the controller when a follower has fallen behind or caught up.
     private mutating func review(_ partition: Int, _ io: inout Effects<Self>) {
       let state = cluster.partitions[partition]
-      let least = max(disk.logs[partition].watermark, disk.starts[partition])
-      let fit = brokers.filter { broker in
+      let minOffset = max(disk.logs[partition].watermark, disk.starts[partition])
+      let desiredISR = brokers.filter { broker in
         let fetch = fetches[partition][broker.index]
-        let isFresh = io.monotonic - fetch.caughtUp < settings.timeout
-        return broker == id || isFresh && (state.inSync.contains(broker) || fetch.from >= least)
+        let isKeepingUp = io.monotonic - fetch.caughtUp < settings.timeout
+        return broker == id || isKeepingUp && (state.inSync.contains(broker) || fetch.from >= minOffset)
       }
-      // A proposal stays until it is answered, because the controller may have carried it out (KIP-497).
-      if disk.proposals[partition].isEmpty, fit != state.inSync { disk.proposals[partition] = fit }
+      // Keep a proposal until it's answered, because the controller may already have applied it (KIP-497).
+      if disk.proposals[partition].isEmpty, desiredISR != state.inSync {
+        disk.proposals[partition] = desiredISR
+      }
       let inSync = disk.proposals[partition]
       if inSync.isEmpty { return }
       io.send(.alterISR(partition: partition, inSync: inSync, version: state.version), to: controller)
     }
 
-    // MARK: A broker that follows
+    // MARK: Follower
 
     private func fetch(_ partition: Int, _ io: inout Effects<Self>) {
       let log = disk.logs[partition]
       let state = cluster.partitions[partition]
       guard let leader = state.leader, leader != id, !mustRegister else { return }
-      let after = log.records.last?.epoch ?? 0
+      let previousEpoch = log.records.last?.epoch ?? 0
       io.send(
         .fetch(
-          partition: partition, from: log.records.count, after: after, watermark: log.watermark,
+          partition: partition, from: log.records.count, after: previousEpoch, watermark: log.watermark,
           epoch: state.epoch, brokerEpoch: cluster.registrations[id.index].epoch), to: leader)
     }
-    /// Whether a leader's answer is for the log as it is now.
-    private func fits(_ partition: Int, _ from: Int, _ epoch: Int) -> Bool {
+
+    /// Returns whether a leader's response matches this follower's current epoch and log end.
+    private func fits(_ partition: Int, _ offset: Int, _ epoch: Int) -> Bool {
       let state = cluster.partitions[partition]
-      return state.leader != id && state.epoch == epoch && disk.logs[partition].records.count == from
+      return state.leader != id && state.epoch == epoch && disk.logs[partition].records.count == offset
     }
+
     private mutating func append(
-      _ new: [Record], _ partition: Int, _ from: Int, _ watermark: Int, _ epoch: Int,
+      _ records: [Record], _ partition: Int, _ offset: Int, _ watermark: Int, _ epoch: Int,
       _ io: inout Effects<Self>
     ) {
-      guard fits(partition, from, epoch) else { return }
-      disk.logs[partition].records += new
-      let known = min(watermark, disk.logs[partition].records.count)
-      disk.logs[partition].watermark = max(disk.logs[partition].watermark, known)
+      guard fits(partition, offset, epoch) else { return }
+      disk.logs[partition].records += records
+      let localWatermark = min(watermark, disk.logs[partition].records.count)
+      disk.logs[partition].watermark = max(disk.logs[partition].watermark, localWatermark)
       fetch(partition, &io)
     }
-    /// Takes over what the controller has decided.
-    private mutating func adopt(_ new: Cluster, _ io: inout Effects<Self>) {
-      let last = cluster
-      disk.cluster = new
-      if consumers.contains(id) { return share(after: last.generation, &io) }
+
+    /// Applies new metadata from the controller.
+    private mutating func adopt(_ metadata: Cluster, _ io: inout Effects<Self>) {
+      let previous = cluster
+      disk.cluster = metadata
+      if consumers.contains(id) {
+        consumer.rebalance(in: cluster, previousGeneration: previous.generation, &io)
+        return
+      }
       for partition in 0..<partitions
-      where new.partitions[partition].version > last.partitions[partition].version {
+      where metadata.partitions[partition].version > previous.partitions[partition].version {
         disk.proposals[partition] = []
         guard leads.contains(partition) else {
-          pending.removeAll { $0.partition == partition }  // the clients ask again
+          pending.removeAll { $0.partition == partition }  // The producers will retry.
           fetch(partition, &io)
           continue
         }
-        if new.partitions[partition].epoch > last.partitions[partition].epoch {
+        if metadata.partitions[partition].epoch > previous.partitions[partition].epoch {
           disk.starts[partition] = disk.logs[partition].records.count
           fetches[partition] = Array(repeating: Fetch(caughtUp: io.monotonic), count: nodes)
         }
-        // What a broker had fetched before it restarted says nothing about its log now.
-        for broker in brokers.indices where new.registrations[broker] != last.registrations[broker] {
+        // A restarted broker may have lost records, so forget its earlier fetches.
+        for broker in brokers.indices where metadata.registrations[broker] != previous.registrations[broker] {
           fetches[partition][broker] = Fetch(caughtUp: io.monotonic)
         }
         advance(partition, &io)
       }
     }
 
-    // MARK: A consumer
-
-    /// Takes its share of the partitions, and begins each new one at the offset of the group.
-    private mutating func share(after generation: Int, _ io: inout Effects<Self>) {
-      let own = cluster.partitions(of: id)
-      for partition in 0..<partitions {
-        let isKept = readings[partition] != nil && cluster.generation <= generation + 1
-        if !own.contains(partition) {
-          readings[partition] = nil
-        } else if !isKept {
-          readings[partition] = Reading(index: cluster.offsets[partition])
-        }
-        if readings[partition]?.step == .fetch { act(partition, &io) }
-      }
-    }
-    private mutating func begin(_ record: Record, _ partition: Int, _ index: Int, _ io: inout Effects<Self>) {
-      guard readings[partition]?.step == .fetch, readings[partition]?.index == index else { return }
-      readings[partition] = Reading(
-        index: index, step: settings.commit == .before ? .commit : .post, record: record)
-      act(partition, &io)
-    }
-    /// Goes on when the bank or the controller has confirmed a step.
-    private mutating func end(_ step: Step, _ partition: Int, _ offset: Int, _ io: inout Effects<Self>) {
-      guard var reading = readings[partition], reading.step == step else { return }
-      let next: Step =
-        switch (settings.commit, step) {
-        case (.before, .commit): .post
-        case (.after, .post): .commit
-        default: .fetch
-        }
-      // With the offset in its book, the bank knows best how far the group is.
-      guard offset == reading.index + 1 || settings.commit == .together else { return }
-      reading = Reading(index: next == .fetch ? offset : reading.index, step: next, record: reading.record)
-      readings[partition] = reading
-      act(partition, &io)
-    }
-    private func act(_ partition: Int, _ io: inout Effects<Self>) {
-      guard let reading = readings[partition] else { return }
-      switch (reading.step, reading.record) {
-      case (.post, let record?):
-        io.send(.post(Line(record: record, partition: partition, index: reading.index)), to: bank)
-      case (.commit, _): io.send(.commit(partition: partition, offset: reading.index + 1), to: controller)
-      default:
-        guard let leader = cluster.partitions[partition].leader else { return }
-        io.send(
-          .fetch(partition: partition, from: reading.index, after: 0, watermark: 0, epoch: 0, brokerEpoch: 0),
-          to: leader)
-      }
-    }
-    /// Repeats a step that has no answer since the last heartbeat.
-    private mutating func actAgain(_ partition: Int, _ io: inout Effects<Self>) {
-      guard let reading = readings[partition] else { return }
-      readings[partition]?.isOld = true
-      if !reading.isOld { return }
-      // Who has committed before the booking asks for it only once, and goes on.
-      if settings.commit == .before, reading.step == .post {
-        end(.post, partition, reading.index + 1, &io)
-      } else {
-        act(partition, &io)
-      }
-    }
-
-    // MARK: The controller
+    // MARK: Controller
 
     private func isAlive(_ node: NodeID, _ io: Effects<Self>) -> Bool {
       io.monotonic - heard[node.index] < settings.timeout
     }
+
     private mutating func register(
       _ broker: NodeID, _ incarnation: Int, isWiped: Bool, _ io: inout Effects<Self>
     ) {
       heard[broker.index] = io.monotonic
       guard cluster.registrations[broker.index].incarnation != incarnation else {
-        return io.send(.metadata(cluster), to: broker)
+        io.send(.metadata(cluster), to: broker)
+        return
       }
       io.note("sees that \(broker) has restarted, so it must catch up before it counts as in sync")
       disk.cluster.register(broker, incarnation: incarnation, isWiped: isWiped, minInSync: settings.minInSync)
       elect(&io, isChanged: true)
     }
-    /// Replaces silent leaders, and shares the partitions among the consumers that run.
+
+    /// Replaces unresponsive leaders and rebalances the partitions among the live consumers.
+    ///
+    /// - Parameter isChanged: Whether the metadata has already changed, and so must be broadcast regardless.
     private mutating func elect(_ io: inout Effects<Self>, isChanged: Bool = false) {
-      let alive = (brokers + consumers).filter { isAlive($0, io) }
+      let liveNodes = (brokers + consumers).filter { isAlive($0, io) }
       var isChanged = isChanged
       for partition in 0..<partitions {
         var state = cluster.partitions[partition]
-        let isUnclean = state.elect(among: alive, settings)
+        let isUnclean = state.elect(among: liveNodes, settings)
         if let leader = state.leader, state.epoch > cluster.partitions[partition].epoch {
           io.note("elects \(leader) leader of partition \(partition)\(isUnclean ? " (unclean)" : "")")
         }
@@ -431,35 +406,34 @@ extension Kafka {
         disk.cluster.partitions[partition] = state
         isChanged = true
       }
-      let readers = consumers.filter(alive.contains)
-      if readers != cluster.readers {
-        disk.cluster.readers = readers
+      let liveConsumers = consumers.filter(liveNodes.contains)
+      if liveConsumers != cluster.readers {
+        disk.cluster.readers = liveConsumers
         isChanged = true
         disk.cluster.generation += 1
       }
       if isChanged { tellAll(&io) }
     }
+
     private mutating func tellAll(_ io: inout Effects<Self>) {
       disk.cluster.change += 1
       io.broadcast(.metadata(cluster), to: brokers + consumers)
     }
 
-    // MARK: The bank
+    // MARK: Bank
 
-    private mutating func book(_ line: Line, for consumer: NodeID, _ io: inout Effects<Self>) {
-      let isKnown = disk.lines.contains { $0.record.call == line.record.call }
-      let isNext = line.index == disk.lines.end(of: line.partition)
-      if settings.commit == .together ? isNext : !(settings.idempotency && isKnown) {
-        disk.lines.append(line)
-        hasDoubled = hasDoubled || isKnown
+    /// Posts a payment, unless its offset or idempotency key shows that it shouldn't be.
+    private mutating func book(_ entry: Line, for sender: NodeID, _ io: inout Effects<Self>) {
+      let storesOffset = settings.commit == .together
+      let isDuplicate = disk.lines.contains { $0.record.call == entry.record.call }
+      let isNext = entry.index == disk.lines.nextOffset(in: entry.partition)
+      let shouldPost = storesOffset ? isNext : !(settings.idempotency && isDuplicate)
+      if shouldPost {
+        disk.lines.append(entry)
+        hasDoubled = hasDoubled || isDuplicate
       }
-      let offset = settings.commit == .together ? disk.lines.end(of: line.partition) : line.index + 1
-      io.send(.posted(partition: line.partition, offset: offset), to: consumer)
+      let offset = storesOffset ? disk.lines.nextOffset(in: entry.partition) : entry.index + 1
+      io.send(.posted(partition: entry.partition, offset: offset), to: sender)
     }
   }
-}
-
-extension [Kafka.Line] {
-  /// The place behind the last record of a partition that is booked.
-  func end(of partition: Int) -> Int { last { $0.partition == partition }.map { $0.index + 1 } ?? 0 }
 }

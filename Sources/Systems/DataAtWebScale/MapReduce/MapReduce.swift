@@ -1,22 +1,23 @@
 import Engine
 
-/// Workers count the words of this course, and the counts are right whichever of the workers fail.
+/// A MapReduce job that counts the words in this course, and gets the right answer even when workers fail.
 ///
-/// A master hands out 24 map tasks, each of which counts the words of some pages, and then 6 reduce tasks,
-/// each of which adds up the counts of some words. A worker keeps the counts of its map tasks on its own
-/// disk. So when it is lost, they are lost too, and other workers do these tasks again. With `backup on`, a
-/// worker for whom no task is left does a copy of one that takes another worker too long.
+/// The master assigns 24 map tasks, each of which counts the words on a few pages, and then 6 reduce tasks,
+/// each of which sums the counts for one partition of the words. Map output is stored on the worker's local
+/// disk, so when a worker fails, its map tasks have to run again elsewhere. With `backup on`, idle workers
+/// run backup copies of straggling tasks.
 ///
-/// A task may run twice because it always gives the same result, and because its part of the index takes the
-/// place of an earlier one in one step. With `output append`, parts are added to the index, so that words are
-/// counted twice (a classic mistake). With `partitioner clock`, the time decides which reduce task gets a
-/// word.
-/// Then a map task that runs again can give a word to two reduce tasks, or to none (another one).
+/// It's safe to run a task twice because tasks are deterministic, and because a reduce task's output
+/// atomically replaces any earlier version. Two classic bugs break these assumptions. With `output append`,
+/// output is appended to the index, so words are counted twice. With `partitioner clock`, the current time
+/// decides which reduce task gets a word, so rerunning a map task can send a word to two reduce tasks, or to
+/// none.
 ///
-/// The model follows §3.1, §3.3 and §3.6 of the MapReduce paper. The second mistake is SPARK-23207.
+/// The model follows §3.1, §3.3 and §3.6 of the MapReduce paper. The second bug is SPARK-23207.
 struct MapReduce: System {
   enum Output: String, CaseIterable, Sendable { case rename, append }
   enum Spread: String, CaseIterable, Sendable { case hash, clock }
+
   var backup = true
   var taskTime = Duration.seconds(2)
   var patience = Duration.seconds(2)
@@ -24,17 +25,20 @@ struct MapReduce: System {
   var spread = Spread.hash
 
   init() {}
+
   static let description = SystemDescription(
     name: "mapreduce", version: 2, title: "MapReduce",
     summary: "A master splits the job of indexing this course across six workers.",
     sources: ["Dean and Ghemawat, MapReduce: Simplified Data Processing on Large Clusters, OSDI 2004"],
     leftOut: "combiners, shuffling while map tasks are still running, and transferring the input",
     shape: .tiers, nodes: ["w1", "w2", "w3", "w4", "w5", "w6", "master", "index"])
+
   static let latency = Duration.milliseconds(1)
-  /// A task is as many steps of this length as its time has. So a worker that is ten times slower takes ten
-  /// times as long for it.
+  /// The service time of one step. Tasks run as a series of steps, so that slowing a worker down by a factor
+  /// of ten makes its tasks take ten times as long.
   static let step = Duration.milliseconds(10)
   var service: Duration { Self.step }
+
   static let parameters: [Parameter<MapReduce>] = [
     .flag("backup", \.backup, "whether idle workers run backup copies of straggling tasks"),
     .time("task_time", \.taskTime, .milliseconds(100)...(.seconds(10)), "how long a task takes"),
@@ -44,6 +48,7 @@ struct MapReduce: System {
     .choice("output", \.output, "whether a task's output replaces earlier output or is added to it"),
     .choice("partitioner", \.spread, "how words are partitioned among reduce tasks"),
   ]
+
   static let metrics: [Metric<MapReduce>] = [
     Metric("job_time", .time, "how long the job took; nil until it finishes") {
       $0.index?.completed.map { .time($0 - .zero) } ?? .none
@@ -54,12 +59,13 @@ struct MapReduce: System {
       .bool($0.index?.isRight ?? false)
     },
   ]
+
   static let tables: [Table<MapReduce>] = [
     Table(
       "tasks", "every task attempt, earliest first",
       [
-        FieldSchema(
-          "worker", .node, "the worker that ran it"), FieldSchema("task", .text, "m1 to m24, or r1 to r6"),
+        FieldSchema("worker", .node, "the worker that ran it"),
+        FieldSchema("task", .text, "m1 to m24, or r1 to r6"),
         FieldSchema("begin", .time, "when it started"),
         FieldSchema("end", .time, "when it ended; nil while running"),
         FieldSchema(
@@ -69,18 +75,17 @@ struct MapReduce: System {
         FieldSchema("again", .bool, "whether this task had already been completed once"),
       ]
     ) { run in
-      // When each task was finished for the first time.
-      var finished: [TaskID: Instant] = [:]
-      let all = run.executions
-      for (_, execution) in all where execution.isFinished {
-        finished[execution.task] = min(finished[execution.task] ?? execution.end, execution.end)
+      var firstCompletions: [TaskID: Instant] = [:]
+      let attempts = run.executions
+      for (_, attempt) in attempts where attempt.isFinished {
+        firstCompletions[attempt.task] = min(firstCompletions[attempt.task] ?? attempt.end, attempt.end)
       }
-      return all.map { worker, execution in
-        [
-          .node(worker), .text(execution.task.description), .time(execution.begin - .zero),
-          execution.isOver ? .time(execution.end - .zero) : .none, .text(execution.state),
-          .text(execution.task.isMap ? "map" : "reduce"),
-          .bool(finished[execution.task].map { $0 <= execution.begin } ?? false),
+      return attempts.map { worker, attempt in
+        let isRerun = if let end = firstCompletions[attempt.task] { end <= attempt.begin } else { false }
+        return [
+          .node(worker), .text(attempt.task.description), .time(attempt.begin - .zero),
+          attempt.isOver ? .time(attempt.end - .zero) : .none, .text(attempt.state),
+          .text(attempt.task.isMap ? "map" : "reduce"), .bool(isRerun),
         ]
       }
     },
@@ -92,25 +97,29 @@ struct MapReduce: System {
       return words.prefix(20).map { [.text($0.word), .int($0.count)] }
     },
   ]
+
   static let invariants = [
-    Invariant<Computer>("the finished index has the correct counts") { computers in
-      computers.allSatisfy { $0.disk.index.completed == nil || $0.disk.index.isRight }
+    Invariant<Computer>("the finished index has the correct counts") { machines in
+      machines.allSatisfy { $0.disk.index.completed == nil || $0.disk.index.isRight }
     }
   ]
+
   static let eventualInvariants = [
-    Invariant<Computer>("the index is complete") { computers in
-      computers.contains { $0.disk.index.completed != nil }
+    Invariant<Computer>("the index is complete") { machines in
+      machines.contains { $0.disk.index.completed != nil }
     }
   ]
-  /// All tasks may have to run again, one after the other on each worker.
+
+  /// In the worst case, every task has to run again, one at a time on each worker.
   static let settling = Duration.seconds(40)
   var recovery: Duration { .seconds(10) + patience + taskTime * 14 }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Computer.Disk>) -> Computer {
     var disk = Computer.Disk()
-    if case .restart(let last) = power { disk = last }
+    if case .restart(let savedDisk) = power { disk = savedDisk }
     return Computer(id: id, nodes: nodes, settings: self, disk: disk)
   }
+
   func adjust(_ node: inout Computer) { node.settings = self }
 }
 
@@ -118,38 +127,45 @@ extension Simulation<MapReduce> {
   fileprivate var index: MapReduce.Index? {
     process(lastAt: NodeID(setup.roster.nodes.count - 1))?.disk.index
   }
-  /// What all workers have done, the earliest first.
+
+  /// Every worker's task attempts, ordered by start time.
   fileprivate var executions: [(worker: NodeID, MapReduce.Execution)] {
-    let all = setup.roster.nodes.indices.map(NodeID.init).flatMap { id in
+    let attempts = setup.roster.nodes.indices.map(NodeID.init).flatMap { id in
       let log = process(lastAt: id)?.log ?? []
       return (condition(of: id) == .down ? log.map(\.afterCrash) : log).map { (id, $0) }
     }
-    return all.sorted { ($0.1.begin, $0.0) < ($1.1.begin, $1.0) }
+    return attempts.sorted { ($0.1.begin, $0.0) < ($1.1.begin, $1.0) }
   }
 }
 
 extension MapReduce {
-  /// One node: a worker, the master, or the file system that has the index. The last two are the last nodes.
+  /// A worker, the master (the second-to-last node) or the file system that stores the index (the last node).
   struct Computer: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
       case report(Report)
-      /// What a worker has to do. For a reduce task, it says where the counts are.
+      /// Assigns a task to a worker. For a reduce task, it includes the locations of the map outputs.
       case run(Order)
-      /// Asks for the counts of these map tasks that belong to a part of the index.
+      /// Requests one partition of the output of these map tasks.
       case fetch(part: Int, of: [TaskID])
       case counts(part: Int, Counts)
-      /// Gives a finished part its name in the index.
+      /// Commits a reduce task's output to the index.
       case rename(part: Int, Counts)
       case renamed(part: Int)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case step }
-    /// A worker has nothing here: whoever starts again deletes what it had, because others do these tasks.
+
+    /// The persistent state of the master and the file system. A worker discards its map output when it
+    /// restarts, because those tasks are reassigned anyway.
     struct Disk: Sendable, Readable {
       fileprivate(set) var index = Index()
-      /// On the master: the reduce tasks that are done, and whether it has been switched on before.
+      /// On the master, the completed reduce tasks.
       fileprivate var finished: [TaskID] = []
+      /// Whether this node has started before, which lets the master recognize a restart.
       fileprivate var hasRun = false
+
       var fields: [Field] {
         [
           Field(name: "words", value: .int(index.counted)),
@@ -157,6 +173,8 @@ extension MapReduce {
         ]
       }
     }
+
+    /// What a worker is currently doing.
     enum Stage: Sendable { case idle, fetching, working, writing }
 
     let id: NodeID
@@ -164,18 +182,21 @@ extension MapReduce {
     var settings: MapReduce
     private(set) var disk: Disk
     private var master: Master
-    /// When the master begins to hand out tasks.
+    /// When the master may start assigning tasks.
     private var opening = Instant.zero
-    /// What a worker is at, how many steps of it are done, and the counts that a reduce task has fetched.
+
+    // Worker state.
     private var task: TaskID?
     private var stage = Stage.idle
     private var steps = 0
+    /// The input that the current reduce task has fetched so far, by map task.
     private var fetched: [TaskID: [WordCount]] = [:]
-    /// The counts of each map task that it has done, by the part of the index to which they belong.
+    /// The output of each map task completed here, indexed by partition.
     private var kept: [TaskID: [[WordCount]]] = [:]
     private var finished: [TaskID] = []
     private var time: Duration?
     private var reported = Instant.zero
+    /// Every task attempt, for the Gantt chart.
     private(set) var log: [Execution] = []
 
     init(id: NodeID, nodes: [NodeID], settings: MapReduce, disk: Disk) {
@@ -185,6 +206,7 @@ extension MapReduce {
       self.disk = disk
       master = Master(workers: nodes.dropLast(2).count)
     }
+
     private var masterID: NodeID { nodes[max(0, nodes.count - 2)] }
     private var indexID: NodeID { nodes[nodes.count - 1] }
     private var isWorker: Bool { id.index < nodes.count - 2 }
@@ -200,39 +222,47 @@ extension MapReduce {
         $0.id == $0.indexID ? .int($0.disk.index.counted) : .none
       },
     ]
+
     var badge: Badge {
       let isIndex = id == indexID
       let text = isIndex && disk.index.completed != nil ? "DONE" : task?.description ?? ""
       return Badge(text, tone: isIndex ? .strong : .plain)
     }
-    mutating func keepMeasures(of last: Computer) { log = last.log.map(\.afterCrash) }
+
+    mutating func keepMeasures(of previous: Computer) { log = previous.log.map(\.afterCrash) }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if isWorker { return report(&io) }
-      // A new master first listens, so that it does not hand out again what is done.
+      if isWorker {
+        report(&io)
+        return
+      }
+      // A restarted master collects reports first, so that it doesn't reassign completed tasks.
       if disk.hasRun { opening = io.monotonic + .seconds(1) }
       disk.hasRun = true
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .report(let report):
         disk.finished += report.finished.filter { !$0.isMap && !disk.finished.contains($0) }
         master.hear(report, from: sender, at: io.monotonic)
         handOut(&io)
-      case .run(let order): take(order, &io)
-      case .fetch(let part, let maps):
-        let counts = maps.compactMap { map in kept[map].map { (map, $0[part]) } }
+      case .run(let assignment): take(assignment, &io)
+      case .fetch(let part, let mapTasks):
+        let counts = mapTasks.compactMap { mapTask in kept[mapTask].map { (mapTask, $0[part]) } }
         if !counts.isEmpty { io.send(.counts(part: part, Counts(counts)), to: sender) }
       case .counts(let part, let counts):
         guard stage == .fetching, task == TaskID.reduces[part] else { return }
-        for (map, counts) in counts.lists { fetched[map] = counts }
+        for (mapTask, output) in counts.lists { fetched[mapTask] = output }
         workIfComplete(&io)
       case .rename(let part, let counts):
         disk.index.put(counts.lists.flatMap(\.counts), as: part, settings.output, at: io.monotonic)
         io.send(.renamed(part: part), to: sender)
-      case .renamed(let part): if stage == .writing, task == TaskID.reduces[part] { finish(&io) }
+      case .renamed(let part):
+        if stage == .writing, task == TaskID.reduces[part] { finish(&io) }
       }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch stage {
       case .idle, .fetching: report(&io)
@@ -241,7 +271,7 @@ extension MapReduce {
       }
     }
 
-    // MARK: The master
+    // MARK: Master
 
     private mutating func handOut(_ io: inout Effects<Self>) {
       let now = io.monotonic
@@ -249,65 +279,74 @@ extension MapReduce {
         io.note("declares \(worker) dead: no heartbeat for \(settings.patience)")
       }
       if now < opening { return }
-      for (worker, order) in master.orders(finished: disk.finished, backup: settings.backup, at: now) {
-        io.send(.run(order), to: worker)
+      for (worker, assignment) in master.orders(finished: disk.finished, backup: settings.backup, at: now) {
+        io.send(.run(assignment), to: worker)
       }
     }
 
-    // MARK: A worker
+    // MARK: Worker
 
-    /// Says what it does and has done. Who has nothing to do says it again and again.
+    /// Reports this worker's status to the master. Unless it's working, it schedules another report.
     private mutating func report(_ io: inout Effects<Self>) {
       let report = Report(task: task, isWaiting: stage == .fetching, finished: finished, time: time)
       io.send(.report(report), to: masterID)
       reported = io.monotonic
       if stage != .working { io.setTimer(.step, after: .milliseconds(500)) }
     }
-    private mutating func take(_ order: Order, _ io: inout Effects<Self>) {
-      // An order can come late, or twice.
-      if finished.contains(order.task) { return }
-      if stage == .idle || stage == .fetching && order.task != task { begin(order, at: io.monotonic) }
-      guard order.task == task else { return }
-      if order.task.isMap, steps == 0 {
+
+    private mutating func take(_ assignment: Order, _ io: inout Effects<Self>) {
+      // An assignment can be delayed or duplicated.
+      if finished.contains(assignment.task) { return }
+      if stage == .idle || stage == .fetching && assignment.task != task {
+        begin(assignment, at: io.monotonic)
+      }
+      guard assignment.task == task else { return }
+      if assignment.task.isMap, steps == 0 {
         stage = .working
         io.setTimer(.step, after: .zero)
       } else if stage == .fetching {
-        fetch(order, &io)
+        fetch(assignment, &io)
       }
     }
-    private mutating func begin(_ order: Order, at now: Instant) {
+
+    private mutating func begin(_ assignment: Order, at now: Instant) {
       if stage == .fetching { log[log.count - 1].isLost = true }
-      task = order.task
+      task = assignment.task
       stage = .fetching
       steps = 0
       fetched = [:]
-      log.append(Execution(task: order.task, isCopy: order.isCopy, begin: now, end: now))
+      log.append(Execution(task: assignment.task, isCopy: assignment.isCopy, begin: now, end: now))
     }
-    /// Asks every worker once for all counts that it has.
-    private mutating func fetch(_ order: Order, _ io: inout Effects<Self>) {
-      let part = order.task.part
+
+    /// Fetches the missing input of a reduce task, with one request per worker that has some of it.
+    private mutating func fetch(_ assignment: Order, _ io: inout Effects<Self>) {
+      let partition = assignment.task.part
       for node in nodes {
-        let maps = TaskID.maps.filter { fetched[$0] == nil && order.places[$0.index] == node }
+        let mapTasks = TaskID.maps.filter { fetched[$0] == nil && assignment.places[$0.index] == node }
         if node == id {
-          for map in maps { fetched[map] = kept[map]?[part] }
-        } else if !maps.isEmpty {
-          io.send(.fetch(part: part, of: maps), to: node)
+          for mapTask in mapTasks { fetched[mapTask] = kept[mapTask]?[partition] }
+        } else if !mapTasks.isEmpty {
+          io.send(.fetch(part: partition, of: mapTasks), to: node)
         }
       }
       io.setTimer(.step, after: .seconds(1))
       workIfComplete(&io)
     }
+
     private mutating func workIfComplete(_ io: inout Effects<Self>) {
       guard fetched.count == TaskID.maps.count else { return }
       stage = .working
       io.setTimer(.step, after: .zero)
     }
+
+    /// Performs one step of the current task, and produces the output after the last step.
     private mutating func work(_ io: inout Effects<Self>) {
       steps += 1
       log[log.count - 1].end = io.monotonic
       if MapReduce.step * steps < settings.taskTime {
         if io.monotonic - reported >= .milliseconds(500) { report(&io) }
-        return io.setTimer(.step, after: .zero)
+        io.setTimer(.step, after: .zero)
+        return
       }
       guard let task else { return }
       if task.isMap {
@@ -318,13 +357,15 @@ extension MapReduce {
         write(&io)
       }
     }
-    /// Adds up the counts, and puts them into the index until it confirms them.
+
+    /// Sums the fetched counts and sends them to the index, retrying every second until it confirms.
     private mutating func write(_ io: inout Effects<Self>) {
       guard let task else { return }
       let sums = WordCount.sum(TaskID.maps.flatMap { fetched[$0] ?? [] })
       io.send(.rename(part: task.part, Counts([(task, sums)])), to: indexID)
       io.setTimer(.step, after: .seconds(1))
     }
+
     private mutating func finish(_ io: inout Effects<Self>) {
       if let task { finished.append(task) }
       time = io.monotonic - log[log.count - 1].begin

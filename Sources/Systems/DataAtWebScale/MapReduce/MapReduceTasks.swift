@@ -1,34 +1,38 @@
 import Engine
 
 extension MapReduce {
-  /// One of the map tasks m1 to m24, or of the reduce tasks r1 to r6.
+  /// Identifies a map task (m1 to m24) or a reduce task (r1 to r6).
   struct TaskID: Hashable, Sendable, CustomStringConvertible {
     let index: Int
-    static let maps = (0..<24).map(TaskID.init)
-    static let reduces = (24..<30).map(TaskID.init)
-    var isMap: Bool { index < 24 }
-    /// Which part of the index a reduce task makes, counted from 0.
-    var part: Int { index - 24 }
+    private static let mapCount = 24
+    private static let reduceCount = 6
+    static let maps = (0..<mapCount).map(TaskID.init)
+    static let reduces = (mapCount..<mapCount + reduceCount).map(TaskID.init)
+    var isMap: Bool { index < Self.mapCount }
+    /// The zero-based partition that a reduce task produces.
+    var part: Int { index - Self.mapCount }
     var description: String { isMap ? "m\(index + 1)" : "r\(part + 1)" }
 
-    /// The words of the pages of a map task. They are the same each time, so they are counted only once.
-    var counts: [WordCount] { Self.counts[index] }
-    private static let counts = maps.map { map in
-      let pages = CoursePages.all.enumerated().filter { $0.offset % maps.count == map.index }
+    /// The word counts for a map task's pages. They never change, so they're computed only once.
+    var counts: [WordCount] { Self.countsByMapTask[index] }
+
+    private static let countsByMapTask = maps.map { task in
+      let pages = CoursePages.all.enumerated().filter { $0.offset % maps.count == task.index }
       return WordCount.counts(in: pages.map(\.element.text).joined(separator: " "))
     }
   }
 
-  /// What a worker says of itself.
+  /// A worker's status report, which doubles as its heartbeat.
   struct Report: Sendable, Readable {
-    /// What it works on; nil if it has nothing to do.
+    /// The current task, or nil if the worker is idle.
     var task: TaskID?
-    /// Whether it cannot go on, because it does not have all counts yet.
+    /// Whether the task is blocked waiting for map output.
     var isWaiting = false
-    /// What it has finished. The counts of these map tasks are on its disk.
+    /// The tasks that the worker has completed. It still has the output of the map tasks among them.
     var finished: [TaskID] = []
-    /// How long the last of them took.
+    /// How long the most recently completed task took.
     var time: Duration?
+
     var fields: [Field] {
       [
         Field(name: "at", value: .text(task?.description ?? "nothing")),
@@ -37,147 +41,173 @@ extension MapReduce {
     }
   }
 
-  /// What a worker has to do.
+  /// A task that the master assigns to a worker.
   struct Order: Sendable, Readable {
     let task: TaskID
     let isCopy: Bool
-    /// Where the counts of each map task are; nil if nobody has them now.
+    /// The worker that has each map task's output, or nil if none does.
     let places: [NodeID?]
     var fields: [Field] { [Field(name: isCopy ? "backup" : "task", value: .text("\(task)"))] }
   }
 
-  /// What some tasks have counted for one part of the index.
+  /// The word counts that one or more tasks produced for a single partition.
   struct Counts: Sendable, CustomStringConvertible {
     let lists: [(task: TaskID, counts: [WordCount])]
+
     init(_ lists: [(TaskID, [WordCount])]) { self.lists = lists }
+
     var description: String { "\(lists.reduce(0) { $0 + $1.counts.count }) words" }
   }
 
-  /// One attempt of a worker at a task.
+  /// One worker's attempt at a task.
   struct Execution: Sendable {
     let task: TaskID
     let isCopy: Bool
     let begin: Instant
-    /// When the worker was at it last.
+    /// When the worker last made progress.
     var end: Instant
     var isFinished = false
     var isLost = false
 
-    /// The same when its worker has crashed. The counts of a map task were on its disk, and the index has
-    /// those of a reduce task.
+    /// This attempt as it stands after its worker crashes. Only a completed reduce task survives, because its
+    /// output is in the index rather than on the worker's disk.
     var afterCrash: Execution {
-      var execution = self
-      execution.isLost = isLost || !isFinished || task.isMap
-      return execution
+      var attempt = self
+      attempt.isLost = isLost || !isFinished || task.isMap
+      return attempt
     }
+
     var isOver: Bool { isFinished || isLost }
-    var state: String { isLost ? "lost" : isCopy ? "copy" : isFinished ? "done" : "runs" }
+
+    var state: String {
+      if isLost { return "lost" }
+      if isCopy { return "copy" }
+      return isFinished ? "done" : "runs"
+    }
   }
 
-  /// What the master knows: only what workers have reported. So a new one learns it from the next reports.
+  /// The master's scheduler. It's built from worker reports alone, so it can be rebuilt after a restart.
   struct Master: Sendable {
     private struct Worker: Sendable {
       var report = Report()
-      /// When it has reported last; nil if it is taken for lost.
+      /// When its latest report arrived, or nil if it's considered dead.
       var heard: Instant?
-      /// Its last order, and when it got this.
+      /// The task that it was most recently assigned.
       var task: TaskID?
       var isCopy = false
+      /// When it was assigned `task`.
       var since = Instant.zero
     }
+
     private var workers: [Worker]
-    /// How long the fastest task has taken so far; nil if none is done.
+    /// The shortest task duration so far, or nil if no task has completed.
     private var fastest: Duration?
+
     init(workers count: Int) { workers = Array(repeating: Worker(), count: count) }
 
     mutating func hear(_ report: Report, from worker: NodeID, at now: Instant) {
-      let last = workers[worker.index]
-      if let time = report.time { fastest = min(fastest ?? time, time) }
+      let previous = workers[worker.index]
+      if let duration = report.time { fastest = min(fastest ?? duration, duration) }
       workers[worker.index].report = report
       workers[worker.index].heard = now
-      if let task = report.task, task != last.task {
+      if let task = report.task, task != previous.task {
         workers[worker.index].task = task
         workers[worker.index].since = now
       }
     }
-    /// Returns the workers that are silent for too long since now.
-    mutating func losses(at now: Instant, after patience: Duration) -> [NodeID] {
-      let lost = workers.indices.filter { workers[$0].heard.map { now - $0 > patience } ?? false }
-      for worker in lost { workers[worker] = Worker() }
-      return lost.map(NodeID.init)
+
+    /// Forgets the workers that haven't reported within `timeout`, and returns them.
+    mutating func losses(at now: Instant, after timeout: Duration) -> [NodeID] {
+      let deadWorkers = workers.indices.filter { index in
+        guard let reportTime = workers[index].heard else { return false }
+        return now - reportTime > timeout
+      }
+      for index in deadWorkers { workers[index] = Worker() }
+      return deadWorkers.map(NodeID.init)
     }
 
-    /// Finds something to do for each worker that waits.
+    /// Assigns a task to each live worker that's idle or blocked, if one is available.
     ///
-    /// - Parameter finished: the reduce tasks that are done.
+    /// - Parameters:
+    ///   - finished: The reduce tasks that have completed.
+    ///   - backup: Whether to assign backup copies of stragglers when no other task is left.
     mutating func orders(
       finished: [TaskID], backup: Bool, at now: Instant
-    ) -> [(worker: NodeID, order: Order)] {
+    ) -> [(worker: NodeID, assignment: Order)] {
       let reduces = TaskID.reduces.filter { !finished.contains($0) }
       if reduces.isEmpty { return [] }
-      let places = TaskID.maps.map { map in
-        workers.firstIndex { $0.report.finished.contains(map) }.map(NodeID.init)
+      let locations = TaskID.maps.map { task in
+        workers.firstIndex { $0.report.finished.contains(task) }.map(NodeID.init)
       }
-      let maps = TaskID.maps.filter { places[$0.index] == nil }
-      let open = maps.isEmpty ? reduces : maps
-      var orders: [(worker: NodeID, order: Order)] = []
+      let maps = TaskID.maps.filter { locations[$0.index] == nil }
+      let runnable = maps.isEmpty ? reduces : maps
+      var assignments: [(worker: NodeID, assignment: Order)] = []
       for index in workers.indices where workers[index].heard != nil {
         guard workers[index].report.task == nil || workers[index].report.isWaiting,
-          let (task, isCopy) = next(for: index, maps + reduces, open)
-            ?? (backup ? copy(of: open, at: now) : nil)
+          let (task, isBackup) = next(for: index, maps + reduces, runnable)
+            ?? (backup ? copy(of: runnable, at: now) : nil)
         else { continue }
         if workers[index].task != task { workers[index].since = now }
         workers[index].task = task
-        workers[index].isCopy = isCopy
+        workers[index].isCopy = isBackup
         workers[index].report.task = task
         workers[index].report.isWaiting = false
-        orders.append((NodeID(index), Order(task: task, isCopy: isCopy, places: places)))
+        assignments.append((NodeID(index), Order(task: task, isCopy: isBackup, places: locations)))
       }
-      return orders
+      return assignments
     }
+
+    /// Returns the task that the worker at `index` should run, or nil if there is none.
+    ///
     /// - Parameters:
-    ///   - undone: all tasks that are not done.
-    ///   - open: those of them that can begin: reduce tasks only when all map tasks are done.
-    private func next(for index: Int, _ undone: [TaskID], _ open: [TaskID]) -> (TaskID, isCopy: Bool)? {
+    ///   - index: The worker's index.
+    ///   - incomplete: Every task that hasn't completed.
+    ///   - runnable: The incomplete tasks that can start. Reduce tasks wait for all map tasks.
+    private func next(
+      for index: Int, _ incomplete: [TaskID], _ runnable: [TaskID]
+    ) -> (TaskID, isBackup: Bool)? {
       let worker = workers[index]
-      let free = open.first { task in !workers.contains { $0.task == task } }
-      // Its order was lost, or the order's result. Who waits for lost counts helps to make them again.
-      if let task = worker.task, undone.contains(task), !worker.report.isWaiting || free == nil {
+      let unassigned = runnable.first { task in !workers.contains { $0.task == task } }
+      // Repeat the last assignment in case a message was lost. The exception is a worker that's blocked on
+      // lost map output, which should help recompute it.
+      if let task = worker.task, incomplete.contains(task), !worker.report.isWaiting || unassigned == nil {
         return (task, worker.isCopy)
       }
-      return free.map { ($0, false) }
+      return unassigned.map { ($0, false) }
     }
-    /// The task that runs for the longest time, if that is half as long again as the fastest one took, and if
-    /// only one worker is at it. These are the backup tasks of section 3.6, which copies all that still run.
-    private func copy(of open: [TaskID], at now: Instant) -> (TaskID, isCopy: Bool)? {
+
+    /// Picks a straggler to back up: the longest-running task that has no backup yet and has taken over 1.5
+    /// times as long as the fastest one. The paper backs up every remaining task instead (§3.6).
+    private func copy(of runnable: [TaskID], at now: Instant) -> (TaskID, isBackup: Bool)? {
       guard let fastest else { return nil }
-      let late = workers.filter { worker in
-        guard let task = worker.task, open.contains(task), (now - worker.since) * 2 > fastest * 3 else {
+      let stragglers = workers.filter { worker in
+        guard let task = worker.task, runnable.contains(task), (now - worker.since) * 2 > fastest * 3 else {
           return false
         }
         return workers.count { $0.task == task } == 1
       }
-      return late.min { $0.since < $1.since }?.task.map { ($0, true) }
+      return stragglers.min { $0.since < $1.since }?.task.map { ($0, true) }
     }
   }
 
-  /// The result in a file system that outlives the workers: the counts of all words, in six parts.
+  /// The job's output: the word counts in six partitions, stored in a file system that outlives the workers.
   struct Index: Sendable {
     private var parts: [[WordCount]?] = TaskID.reduces.map { _ in nil }
-    /// When all parts were there for the first time.
+    /// When the last missing partition arrived, or nil if the index is incomplete.
     private(set) var completed: Instant?
-    /// How many words it has counted so far.
+    /// The sum of all counts so far.
     private(set) var counted = 0
-    /// Whether it is complete, and all counts are right.
+    /// Whether the index is complete and every count is correct.
     private(set) var isRight = false
 
-    /// What somebody finds who counts the words of all pages alone.
+    /// The correct result, computed sequentially.
     private static let right = WordCount.counts(in: CoursePages.all.map(\.text).joined(separator: " "))
     static let expected = right.reduce(0) { $0 + $1.count }
 
     var words: [WordCount] { WordCount.sum(parts.flatMap { $0 ?? [] }) }
-    mutating func put(_ counts: [WordCount], as part: Int, _ output: Output, at now: Instant) {
-      parts[part] = output == .append ? (parts[part] ?? []) + counts : counts
+
+    mutating func put(_ counts: [WordCount], as partition: Int, _ mode: Output, at now: Instant) {
+      parts[partition] = mode == .append ? (parts[partition] ?? []) + counts : counts
       let words = words
       counted = words.reduce(0) { $0 + $1.count }
       isRight = words == Self.right
@@ -187,13 +217,14 @@ extension MapReduce {
 }
 
 extension MapReduce.Spread {
-  /// The counts of a map task for each part of the index.
+  /// Splits a map task's output into one partition per reduce task.
   func parts(of counts: [WordCount], at clock: Instant) -> [[WordCount]] {
     let shift = self == .clock ? clock.microseconds.magnitude / 1_000_000 : 0
-    var parts = MapReduce.TaskID.reduces.map { _ in [WordCount]() }
+    var partitions = MapReduce.TaskID.reduces.map { _ in [WordCount]() }
     for count in counts {
-      parts[Int((HashRing.place(of: count.word) &+ shift) % UInt64(parts.count))].append(count)
+      let hash = HashRing.place(of: count.word) &+ shift
+      partitions[Int(hash % UInt64(partitions.count))].append(count)
     }
-    return parts
+    return partitions
   }
 }

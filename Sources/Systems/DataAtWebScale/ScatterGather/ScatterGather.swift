@@ -1,17 +1,17 @@
 import Engine
 
-/// A search asks all index servers at once, and is as slow as the slowest of them.
+/// A search engine that fans each query out to every shard, so it's only as fast as the slowest server.
 ///
-/// The pages of this course are dealt out in parts, one for each index server. A server answers in 10 ms, but
-/// once in `slow_once_in` times it takes 200 ms. The balancer `lb` passes a search to the front end `web`,
-/// which passes it to the query processor `query`. This asks one server for each part. They answer `root`,
-/// the aggregator. When it has all parts, `rank` puts the pages in order, and `web` tells the user the best
-/// five.
+/// The pages of this course are split into shards, one per index server. A server normally responds in 10 ms,
+/// but one response in `slow_once_in` takes 200 ms. The load balancer `lb` forwards a search to the front end
+/// `web`, which forwards it to the query processor `query`. That node queries one server per shard, and the
+/// servers respond to the aggregator `root`. Once `root` has every shard, `rank` sorts the pages, and `web`
+/// returns the top five to the user.
 ///
-/// With `replicas`, each part lies on several servers. If an answer is missing after `hedge`, `root` asks
-/// the next server that has the part, and takes the answer that comes first. It waits for `deadline` at most,
-/// and then goes on without the missing parts. With `dedupe off`, it takes a second answer with the same part
-/// for another part. So it stops too early, and finds a page twice: the classic mistake.
+/// `replicas` puts each shard on several servers. If a shard hasn't responded after `hedge`, `root` sends a
+/// hedged request to its next replica and uses whichever response arrives first. After `deadline`, it
+/// continues without the missing shards. With `dedupe off` (the classic bug), it counts a second response for
+/// the same shard as a new shard, so it stops too early and returns duplicate pages.
 struct ScatterGather: System {
   var hedge = Duration.milliseconds(15)
   var deadline = Duration.milliseconds(500)
@@ -22,10 +22,11 @@ struct ScatterGather: System {
 
   static let usualWork = Duration.milliseconds(10)
   static let slowWork = Duration.milliseconds(200)
-  /// How long a client waits.
+  /// How long the client and the front end wait for a search.
   static let patience = Duration.seconds(1)
 
   init() {}
+
   static let description = SystemDescription(
     name: "scatter-gather", version: 3, title: "Scatter-gather search",
     summary:
@@ -40,7 +41,9 @@ struct ScatterGather: System {
     shape: .tiers, nodes: (1...20).map { "n\($0)" } + ["lb", "web", "query", "root", "rank"],
     clients: [Client(name: "user", near: "lb", timeout: patience)],
     examples: ["search slow server", "search lost order"])
+
   static let latency = Duration.milliseconds(4)
+
   static let parameters: [Parameter<ScatterGather>] = [
     .time(
       "hedge", \.hedge, .zero...(.seconds(1)),
@@ -53,6 +56,7 @@ struct ScatterGather: System {
     .count("slow_once_in", \.slowOnceIn, 0...1_000, "one in this many responses takes 200 ms; 0 for none"),
     .flag("dedupe", \.dedupe, "whether root drops duplicate responses for a shard"),
   ]
+
   static let metrics: [Metric<ScatterGather>] = [
     Metric("searches", .int, "how many recent searches the metrics cover, up to 200") {
       .int($0.log.count)
@@ -65,6 +69,7 @@ struct ScatterGather: System {
       $0.log.extraLoad
     },
   ]
+
   static let tables: [Table<ScatterGather>] = [
     Table(
       "latencies", "how long the last 200 searches took",
@@ -83,91 +88,111 @@ struct ScatterGather: System {
       (run.front?.last?.pages ?? []).map { [.text("\($0)"), .node($0.server)] }
     },
   ]
+
   static let invariants = [
-    Invariant<Computer>("no page is shown twice") { computers in
-      computers.allSatisfy { $0.front?.last?.hasDouble != true }
+    Invariant<Computer>("no page is shown twice") { machines in
+      machines.allSatisfy { $0.front?.last?.hasDouble != true }
     },
-    Invariant("a search reported as complete covered every shard") { computers in
-      computers.allSatisfy { $0.front?.last?.seemsComplete != true || $0.front?.last?.isComplete == true }
+    Invariant("a search reported as complete covered every shard") { machines in
+      machines.allSatisfy { $0.front?.last?.seemsComplete != true || $0.front?.last?.isComplete == true }
     },
-  ]
-  static let eventualInvariants = [
-    Invariant<Computer>("every search finishes") { computers in computers.allSatisfy { $0.open == 0 } }
   ]
 
-  /// The last five nodes, with their places counted from the end. All others are index servers.
+  static let eventualInvariants = [
+    Invariant<Computer>("every search finishes") { machines in
+      machines.allSatisfy { $0.open == 0 }
+    }
+  ]
+
+  /// The roles of the last five nodes. Raw values count from the end, and all other nodes are index servers.
   enum Role: Int {
     case ranker = 1, aggregator, queryProcessor, frontEnd, balancer
-    /// May be below 0 if there are fewer than five nodes.
-    func index(among nodes: Int) -> Int { nodes - rawValue }
+
+    /// Returns the index of the node with this role, which is negative if there are too few nodes.
+    func index(among nodeCount: Int) -> Int { nodeCount - rawValue }
   }
-  /// The servers with a part, in the order in which they are asked. Parts are counted from 1.
-  func holders(of part: Int, in nodes: [NodeID]) -> [NodeID] {
+
+  /// Returns the servers that store a shard, in the order they're queried. Shards are numbered from 1.
+  func holders(of shard: Int, in nodes: [NodeID]) -> [NodeID] {
     let count = parts(in: nodes)
-    return (0..<min(copies, count)).map { nodes[(part - 1 + $0) % count] }
+    return (0..<min(copies, count)).map { nodes[(shard - 1 + $0) % count] }
   }
-  /// How many parts there are: one for each index server in use.
+
+  /// Returns the number of shards, which is one per index server in use.
   func parts(in nodes: [NodeID]) -> Int { min(servers, max(0, Role.balancer.index(among: nodes.count))) }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Computer {
     Computer(id, nodes, self)
   }
+
   func adjust(_ node: inout Computer) { node.settings = self }
 }
 
 extension Simulation<ScatterGather> {
-  /// The front end as it is, or as it was when it crashed.
+  /// The front end's state, as of its crash if it's down.
   fileprivate var front: ScatterGather.FrontEnd? {
     let index = ScatterGather.Role.frontEnd.index(among: setup.roster.nodes.count)
     return index < 0 ? nil : process(lastAt: NodeID(index))?.front
   }
+
   fileprivate var log: ScatterGather.SearchLog { front?.log ?? ScatterGather.SearchLog() }
 }
 
 extension ScatterGather {
+  /// A user's search.
   enum Request: ClientRequest {
     case search([String])
+
     static var usages: [Usage] {
       [Usage("search", ["WORD", "[WORD...]"], "returns the five pages that best match these words")]
     }
+
     init?(words: [Word]) {
       guard words.first?.text == "search", words.count > 1 else { return nil }
       self = .search(words.dropFirst().map(\.text))
     }
+
     var effect: Operation.Effect { .none }
     var key: String? { nil }
     var input: Value? { nil }
   }
 
-  /// One node: an index server, or one of the five others.
+  /// An index server, or a node with one of the five `Role`s.
   struct Computer: Node {
     enum Message: NamedKinds {
-      /// On the way to the query processor.
+      /// Passes a search along toward the query processor.
       case forward(Search)
-      /// The number is that of a part.
+      /// Asks an index server to search the shard with this number.
       case request(Int, Search)
-      /// The aggregator is to wait for an answer with each part.
+      /// Tells the aggregator how many shards to wait for.
       case gather(Search, parts: Int)
       case response(Int, Search, [Hit])
       case merged(Findings)
       case ranked(Findings)
     }
-    /// The numbers are those of searches, and of the jobs of an index server.
+
+    /// `done` carries an index server's job number, and the others carry a search number.
     enum Timer: Hashable, NamedKinds {
       case done(Int), hedge(Int), deadline(Int), timeout(Int)
     }
-    /// What an index server works on.
-    private struct Job: Sendable { let number: Int, search: Search, part: Int, isSlow: Bool }
+
+    /// A search of one shard that's in progress on an index server.
+    private struct Job: Sendable {
+      let number: Int
+      let search: Search
+      let part: Int
+      let isSlow: Bool
+    }
 
     private let id: NodeID
     private let nodes: [NodeID]
     private let role: Role?
     fileprivate(set) var settings: ScatterGather { didSet { readIndex(last: oldValue) } }
-    /// The parts that an index server has.
-    private var index: [(part: Int, words: InvertedIndex, pages: Int)] = []
+    /// On an index server, the shards that it stores.
+    private var index: [(number: Int, index: InvertedIndex, pageCount: Int)] = []
     private var jobs: [Job] = []
     private var jobCount = 0
-    /// What the aggregator has of each open search.
+    /// On the aggregator, the partial results of each pending search.
     private var gathered: [Findings] = []
     private(set) var front: FrontEnd?
 
@@ -179,19 +204,25 @@ extension ScatterGather {
       if role == .frontEnd { front = FrontEnd() }
       readIndex(last: nil)
     }
-    private mutating func readIndex(last: ScatterGather?) {
-      guard role == nil, last?.copies != settings.copies || last?.servers != settings.servers else { return }
-      let parts = settings.parts(in: nodes)
-      index = (1..<parts + 1).filter { settings.holders(of: $0, in: nodes).contains(id) }.map { part in
-        let pages = stride(from: part - 1, to: CoursePages.all.count, by: parts)
-        return (part, InvertedIndex(of: pages), Array(pages).count)
+
+    /// Rebuilds an index server's shards, unless the sharding is the same as in the previous settings.
+    private mutating func readIndex(last previous: ScatterGather?) {
+      guard role == nil, previous?.copies != settings.copies || previous?.servers != settings.servers else {
+        return
+      }
+      let shardCount = settings.parts(in: nodes)
+      index = (1..<shardCount + 1).filter { settings.holders(of: $0, in: nodes).contains(id) }.map { shard in
+        let pages = stride(from: shard - 1, to: CoursePages.all.count, by: shardCount)
+        return (shard, InvertedIndex(of: pages), Array(pages).count)
       }
     }
-    mutating func keepMeasures(of last: Computer) {
-      if let last = last.front { front?.keepMeasures(of: last) }
+
+    mutating func keepMeasures(of previous: Computer) {
+      if let previousFrontEnd = previous.front { front?.keepMeasures(of: previousFrontEnd) }
     }
 
     var open: Int { jobs.count + gathered.count + (front?.open.count ?? 0) }
+
     static let fields: [NodeField<Computer>] = [
       NodeField("pages", .int, "on an index server: how many pages it has") {
         $0.role == nil ? .int($0.pageCount) : .none
@@ -201,13 +232,22 @@ extension ScatterGather {
         $0.role == .aggregator ? .list($0.missing.map(Value.node)) : .none
       },
     ]
+
     var badge: Badge {
-      let isUsed = role != nil || !index.isEmpty
-      let isSlow = jobs.contains(where: \.isSlow)
-      let text = !isUsed ? "OFF" : isSlow ? "SLOW" : !jobs.isEmpty ? "BUSY" : gathered.isEmpty ? "" : "WAIT"
-      return Badge(text, tone: isSlow ? .bad : jobs.isEmpty && gathered.isEmpty ? .plain : .waiting)
+      let (text, tone) = activity
+      return Badge(isInUse ? text : "OFF", tone: tone)
     }
-    private var pageCount: Int { index.reduce(0) { $0 + $1.pages } }
+
+    private var activity: (text: String, tone: Tone) {
+      if jobs.contains(where: \.isSlow) { return ("SLOW", .bad) }
+      if !jobs.isEmpty { return ("BUSY", .waiting) }
+      if !gathered.isEmpty { return ("WAIT", .waiting) }
+      return ("", .plain)
+    }
+
+    private var isInUse: Bool { role != nil || !index.isEmpty }
+    private var pageCount: Int { index.reduce(0) { $0 + $1.pageCount } }
+
     private var missing: [NodeID] {
       (gathered.first?.missing ?? []).compactMap { settings.holders(of: $0, in: nodes).first }
     }
@@ -217,27 +257,31 @@ extension ScatterGather {
       let search = Search(call: call, words: words)
       if role == .frontEnd { begin(search, &io) } else { send(.forward(search), to: .frontEnd, &io) }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .forward(let search): if role == .frontEnd { begin(search, &io) } else { scatter(search, &io) }
-      case .request(let part, let search): work(search, part, &io)
-      case .gather(let search, let parts): gather(Findings(search, parts: parts), &io)
-      case .response(let part, let search, let hits): add(hits, of: part, to: search, &io)
-      case .merged(let findings): send(.ranked(findings.ranked), to: .frontEnd, &io)
-      case .ranked(let findings): answer(findings, &io)
+      case .forward(let search):
+        if role == .frontEnd { begin(search, &io) } else { scatter(search, &io) }
+      case .request(let shard, let search): work(search, shard, &io)
+      case .gather(let search, let shardCount): gather(Findings(search, parts: shardCount), &io)
+      case .response(let shard, let search, let hits): add(hits, of: shard, to: search, &io)
+      case .merged(let results): send(.ranked(results.ranked), to: .frontEnd, &io)
+      case .ranked(let results): answer(results, &io)
       }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .done(let number): finish(job: number, &io)
       case .hedge(let number): askAgain(number, &io)
       case .deadline(let number):
-        guard let place = gathered.firstIndex(where: { $0.search.number == number }) else { return }
-        io.note("times out on \(gathered[place].missing.count) of \(gathered[place].parts) shards")
-        close(place, &io)
+        guard let position = gathered.firstIndex(where: { $0.search.number == number }) else { return }
+        io.note("times out on \(gathered[position].missing.count) of \(gathered[position].parts) shards")
+        close(position, &io)
       case .timeout(let number): front?.giveUp(number, parts: settings.parts(in: nodes))
       }
     }
+
     private func send(_ message: Message, to role: Role, _ io: inout Effects<Self>) {
       let index = role.index(among: nodes.count)
       if index >= 0 { io.send(message, to: nodes[index]) }
@@ -250,74 +294,86 @@ extension ScatterGather {
       io.setTimer(.timeout(search.number), after: ScatterGather.patience)
       send(.forward(search), to: .queryProcessor, &io)
     }
-    private mutating func answer(_ findings: Findings, _ io: inout Effects<Self>) {
-      guard let call = front?.close(findings, at: io.monotonic.microseconds) else { return }
-      io.cancel(.timeout(findings.search.number))
-      if findings.answers == 0 { return io.reply(.text("no index server responded"), to: call, .refused) }
-      io.reply(.list(findings.lines.map(Value.text)), to: call)
+
+    private mutating func answer(_ results: Findings, _ io: inout Effects<Self>) {
+      guard let call = front?.close(results, at: io.monotonic.microseconds) else { return }
+      io.cancel(.timeout(results.search.number))
+      if results.answers == 0 {
+        io.reply(.text("no index server responded"), to: call, .refused)
+        return
+      }
+      io.reply(.list(results.lines.map(Value.text)), to: call)
     }
-    /// Asks one server for each part.
+
+    /// Sends the search to the first replica of every shard.
     private func scatter(_ search: Search, _ io: inout Effects<Self>) {
-      let parts = settings.parts(in: nodes)
+      let shardCount = settings.parts(in: nodes)
       var search = search
       search.words = InvertedIndex.words(in: search.words.joined(separator: " "))
-      send(.gather(search, parts: parts), to: .aggregator, &io)
-      for part in 1..<parts + 1 {
-        io.send(.request(part, search), to: settings.holders(of: part, in: nodes)[0])
+      send(.gather(search, parts: shardCount), to: .aggregator, &io)
+      for shard in 1..<shardCount + 1 {
+        io.send(.request(shard, search), to: settings.holders(of: shard, in: nodes)[0])
       }
     }
 
     // MARK: Index servers
 
-    private mutating func work(_ search: Search, _ part: Int, _ io: inout Effects<Self>) {
+    private mutating func work(_ search: Search, _ shard: Int, _ io: inout Effects<Self>) {
       let odds = Int64(settings.slowOnceIn)
       let isSlow = odds > 0 && io.random.below(odds) == 0
       jobCount += 1
-      jobs.append(Job(number: jobCount, search: search, part: part, isSlow: isSlow))
+      jobs.append(Job(number: jobCount, search: search, part: shard, isSlow: isSlow))
       io.setTimer(.done(jobCount), after: isSlow ? ScatterGather.slowWork : ScatterGather.usualWork)
     }
+
     private mutating func finish(job number: Int, _ io: inout Effects<Self>) {
-      guard let place = jobs.firstIndex(where: { $0.number == number }) else { return }
-      let job = jobs.remove(at: place)
-      // It may have given this part away in the meantime.
-      guard let words = index.first(where: { $0.part == job.part })?.words else { return }
-      let hits = words.hits(for: job.search.words, by: id)
+      guard let position = jobs.firstIndex(where: { $0.number == number }) else { return }
+      let job = jobs.remove(at: position)
+      // The settings may have moved the shard to another server in the meantime.
+      guard let shard = index.first(where: { $0.number == job.part }) else { return }
+      let hits = shard.index.hits(for: job.search.words, by: id)
       send(.response(job.part, job.search, hits), to: .aggregator, &io)
     }
 
     // MARK: Aggregator
 
-    private mutating func gather(_ findings: Findings, _ io: inout Effects<Self>) {
-      let number = findings.search.number
+    private mutating func gather(_ results: Findings, _ io: inout Effects<Self>) {
+      let number = results.search.number
       guard !gathered.contains(where: { $0.search.number == number }) else { return }
-      gathered.append(findings)
-      if findings.parts == 0 { return close(gathered.count - 1, &io) }
+      gathered.append(results)
+      if results.parts == 0 {
+        close(gathered.count - 1, &io)
+        return
+      }
       io.setTimer(.deadline(number), after: settings.deadline)
       if settings.copies > 1 { io.setTimer(.hedge(number), after: settings.hedge) }
     }
-    private mutating func add(_ hits: [Hit], of part: Int, to search: Search, _ io: inout Effects<Self>) {
-      guard let place = gathered.firstIndex(where: { $0.search.number == search.number }) else { return }
-      gathered[place].add(hits, of: part, dedupe: settings.dedupe)
-      if gathered[place].seemsComplete { close(place, &io) }
+
+    private mutating func add(_ hits: [Hit], of shard: Int, to search: Search, _ io: inout Effects<Self>) {
+      guard let position = gathered.firstIndex(where: { $0.search.number == search.number }) else { return }
+      gathered[position].add(hits, of: shard, dedupe: settings.dedupe)
+      if gathered[position].seemsComplete { close(position, &io) }
     }
-    /// Asks the next copy of each part that is missing.
+
+    /// Sends a hedged request to the next replica of each shard that hasn't responded.
     private mutating func askAgain(_ number: Int, _ io: inout Effects<Self>) {
-      guard let place = gathered.firstIndex(where: { $0.search.number == number }) else { return }
-      let copy = gathered[place].copiesAsked
-      for part in gathered[place].missing {
-        let holders = settings.holders(of: part, in: nodes)
-        guard copy < holders.count else { return }
-        gathered[place].extra += 1
-        io.send(.request(part, gathered[place].search), to: holders[copy])
+      guard let position = gathered.firstIndex(where: { $0.search.number == number }) else { return }
+      let replicaIndex = gathered[position].copiesAsked
+      for shard in gathered[position].missing {
+        let servers = settings.holders(of: shard, in: nodes)
+        guard replicaIndex < servers.count else { return }
+        gathered[position].extra += 1
+        io.send(.request(shard, gathered[position].search), to: servers[replicaIndex])
       }
-      gathered[place].copiesAsked += 1
-      if copy + 1 < settings.copies { io.setTimer(.hedge(number), after: settings.hedge) }
+      gathered[position].copiesAsked += 1
+      if replicaIndex + 1 < settings.copies { io.setTimer(.hedge(number), after: settings.hedge) }
     }
-    private mutating func close(_ place: Int, _ io: inout Effects<Self>) {
-      let findings = gathered.remove(at: place)
-      io.cancel(.hedge(findings.search.number))
-      io.cancel(.deadline(findings.search.number))
-      send(.merged(findings), to: .ranker, &io)
+
+    private mutating func close(_ position: Int, _ io: inout Effects<Self>) {
+      let results = gathered.remove(at: position)
+      io.cancel(.hedge(results.search.number))
+      io.cancel(.deadline(results.search.number))
+      send(.merged(results), to: .ranker, &io)
     }
   }
 }

@@ -1,116 +1,144 @@
 import Engine
 
 extension ScatterGather {
+  /// A user's search, identified by the number of the client's operation.
   struct Search: Sendable, CustomStringConvertible {
     let call: CallID
     var words: [String]
     var number: Int { call.number }
     var description: String { words.joined(separator: " ") }
   }
-  /// A page on which a word of the search stands.
+
+  /// A page that contains at least one of the search terms.
   struct Hit: Sendable, CustomStringConvertible {
     let page: Int
     let server: NodeID
-    /// How often each word of the search stands there.
+    /// How often each search term occurs on the page, in the order of the terms.
     let counts: [Int]
     fileprivate(set) var score = 0.0
     var description: String { CoursePages.all[page].title }
   }
 
-  /// What is known of a search: first at the aggregator, then at the ranker, and in the end at the front end.
+  /// The results of a search. The aggregator collects them, the ranker sorts them, and the front end returns
+  /// them to the user.
   struct Findings: Sendable, Readable {
     let search: Search
     private(set) var pages: [Hit] = []
-    /// For each part, from the first on: whether an answer has come.
+    /// Whether each shard has responded. Shard 1 is at index 0.
     private var isSeen: [Bool]
     private(set) var answers = 0
-    /// How many copies of a part were asked, and how many requests that took beyond one for each part.
+    /// How many replicas have been tried for the shards that are still missing.
     var copiesAsked = 1
+    /// The number of hedged requests sent.
     var extra = 0
 
-    init(_ search: Search, parts: Int) {
+    init(_ search: Search, parts shardCount: Int) {
       self.search = search
-      isSeen = Array(repeating: false, count: parts)
+      isSeen = Array(repeating: false, count: shardCount)
     }
+
     var fields: [Field] {
       [Field(name: "pages", value: .int(pages.count)), Field(name: "shards", value: .int(answers))]
     }
+
     var parts: Int { isSeen.count }
     var missing: [Int] { isSeen.indices.filter { !isSeen[$0] }.map { $0 + 1 } }
     var isComplete: Bool { !isSeen.contains(false) }
-    /// The aggregator counts answers.
+    /// Whether the aggregator considers the search complete. It only counts responses, so duplicates fool it.
     var seemsComplete: Bool { answers >= parts }
+
     var hasDouble: Bool {
-      pages.indices.contains { place in pages[..<place].contains { $0.page == pages[place].page } }
+      pages.indices.contains { index in pages[..<index].contains { $0.page == pages[index].page } }
     }
 
-    mutating func add(_ hits: [Hit], of part: Int, dedupe: Bool) {
-      // The number of parts can have changed since.
-      guard (1..<parts + 1).contains(part), !(dedupe && isSeen[part - 1]) else { return }
-      isSeen[part - 1] = true
+    mutating func add(_ hits: [Hit], of shard: Int, dedupe: Bool) {
+      // The number of shards may have changed since the search started.
+      guard (1..<parts + 1).contains(shard), !(dedupe && isSeen[shard - 1]) else { return }
+      isSeen[shard - 1] = true
       answers += 1
       pages += hits
     }
-    /// The same with the five best pages only, the best one first.
+
+    /// These results reduced to the top five pages, best first.
     var ranked: Findings {
       var ranked = self
-      for place in pages.indices {
-        let hit = pages[place]
-        let score = zip(search.words, hit.counts).reduce(0) {
-          $0 + InvertedIndex.score(of: $1.0, count: $1.1, on: hit.page)
+      for index in pages.indices {
+        let hit = pages[index]
+        let score = zip(search.words, hit.counts).reduce(0) { total, term in
+          let (word, count) = term
+          return total + InvertedIndex.score(of: word, count: count, on: hit.page)
         }
-        ranked.pages[place].score = (score * 100).rounded() / 100
+        ranked.pages[index].score = (score * 100).rounded() / 100
       }
       ranked.pages.sort { ($1.score, $0.page) < ($0.score, $1.page) }
       ranked.pages = Array(ranked.pages.prefix(5))
       return ranked
     }
-    /// What the user reads.
+
+    /// The response to the user: the page titles, plus a warning if the results are partial.
     var lines: [String] {
       pages.map(\.description) + (seemsComplete ? [] : ["only \(answers) of \(parts) shards were searched"])
     }
   }
 
-  /// The searches that wait for their answer, and what became of the last ones.
+  /// The front end's state: its pending searches, and the outcomes of recent ones.
   struct FrontEnd: Sendable {
-    private(set) var open: [(search: Search, since: Int64)] = []
+    private(set) var open: [(search: Search, start: Int64)] = []
     private(set) var last: Findings?
     private(set) var log = SearchLog()
 
-    /// Returns false if the search is open already, because the network has delivered it twice.
+    /// Registers a new search. Returns false if it's already pending, because the message was duplicated.
     mutating func take(_ search: Search, at now: Int64) -> Bool {
       guard !open.contains(where: { $0.search.number == search.number }) else { return false }
       open.append((search, now))
       return true
     }
-    mutating func close(_ findings: Findings, at now: Int64) -> CallID? {
-      guard let place = open.firstIndex(where: { $0.search.number == findings.search.number }) else {
+
+    /// Records the results of a search, and returns the call to reply to. Returns nil if it isn't pending.
+    mutating func close(_ results: Findings, at now: Int64) -> CallID? {
+      guard let index = open.firstIndex(where: { $0.search.number == results.search.number }) else {
         return nil
       }
-      let (search, since) = open.remove(at: place)
-      last = findings
+      let (search, start) = open.remove(at: index)
+      last = results
       log.add(
-        .init(wait: now - since, answers: findings.answers, parts: findings.parts, extra: findings.extra))
+        .init(wait: now - start, answers: results.answers, parts: results.parts, extra: results.extra))
       return search.call
     }
-    mutating func giveUp(_ number: Int, parts: Int) {
-      guard let place = open.firstIndex(where: { $0.search.number == number }) else { return }
-      open.remove(at: place)
-      log.add(.init(wait: nil, answers: 0, parts: parts, extra: 0))
+
+    mutating func giveUp(_ number: Int, parts shardCount: Int) {
+      guard let index = open.firstIndex(where: { $0.search.number == number }) else { return }
+      open.remove(at: index)
+      log.add(.init(wait: nil, answers: 0, parts: shardCount, extra: 0))
     }
-    mutating func keepMeasures(of last: FrontEnd) { (self.last, log) = (last.last, last.log) }
+
+    mutating func keepMeasures(of previous: FrontEnd) {
+      last = previous.last
+      log = previous.log
+    }
   }
 
-  /// How the last 200 searches went, with sums, so that conditions can read them after every event.
+  /// The outcomes of the last 200 searches. It keeps running totals, since conditions query it after every
+  /// event.
   struct SearchLog: Sendable {
+    /// The outcome of one search.
     struct Entry: Sendable {
-      /// In microseconds, from the front end and back to it; nil if no answer came.
+      /// The latency measured at the front end, in microseconds, or nil if the search timed out.
       let wait: Int64?
       let answers: Int
       let parts: Int
       let extra: Int
-      fileprivate var isSlow: Bool { wait.map { $0 > 100_000 } ?? true }
+
+      fileprivate var isSlow: Bool {
+        guard let wait else { return true }
+        return wait > SearchLog.slowThreshold
+      }
     }
+
+    private static let capacity = 200
+    /// In microseconds.
+    private static let slowThreshold: Int64 = 100_000
+
     private var entries = Deque<Entry>()
     private var slowCount = 0
     private var answers = 0
@@ -119,10 +147,13 @@ extension ScatterGather {
 
     mutating func add(_ entry: Entry) {
       entries.append(entry)
-      count(entry, 1)
-      if entries.count > 200, let oldest = entries.popFirst() { count(oldest, -1) }
+      updateTotals(with: entry, sign: 1)
+      if entries.count > Self.capacity, let oldest = entries.popFirst() {
+        updateTotals(with: oldest, sign: -1)
+      }
     }
-    private mutating func count(_ entry: Entry, _ sign: Int) {
+
+    private mutating func updateTotals(with entry: Entry, sign: Int) {
       slowCount += entry.isSlow ? sign : 0
       answers += sign * entry.answers
       parts += sign * entry.parts
@@ -133,27 +164,32 @@ extension ScatterGather {
     var slow: Value { Self.share(slowCount, of: count) }
     var coverage: Value { Self.share(answers, of: parts) }
     var extraLoad: Value { Self.share(extra, of: parts) }
-    /// In tenths of a percent; none before the first search.
-    private static func share(_ count: Int, of all: Int) -> Value {
-      all == 0 ? .none : .percent(ppm: (count * 1_000 + all / 2) / all * 1_000)
+
+    /// Returns a percentage rounded to one decimal, or `.none` if `total` is 0.
+    private static func share(_ count: Int, of total: Int) -> Value {
+      total == 0 ? .none : .percent(ppm: (count * 1_000 + total / 2) / total * 1_000)
     }
-    /// The classes of latency, and how many searches are in each.
+
+    /// A latency histogram, with one row per bucket: its label and its number of searches.
     var rows: [[Value]] {
-      let classes: [(name: String, most: Int64)] = [
+      let buckets: [(label: String, upperBound: Int64)] = [
         ("to 50ms", 50_000), ("to 100ms", 100_000), ("to 250ms", 250_000), ("to 1s", .max),
       ]
-      let waits = (0..<entries.count).map { entries[$0].wait }
-      var least = Int64(-1)
-      return classes.map { name, most in
-        defer { least = most }
-        return [.text(name), .int(waits.count { $0.map { $0 > least && $0 <= most } ?? false })]
-      } + [[.text("timed out"), .int(waits.count { $0 == nil })]]
+      let latencies = (0..<entries.count).compactMap { entries[$0].wait }
+      var table: [[Value]] = []
+      var lowerBound: Int64 = -1
+      for (label, upperBound) in buckets {
+        table.append([.text(label), .int(latencies.count { $0 > lowerBound && $0 <= upperBound })])
+        lowerBound = upperBound
+      }
+      table.append([.text("timed out"), .int(entries.count - latencies.count)])
+      return table
     }
   }
 }
 
 extension InvertedIndex {
-  /// The pages on which at least one of the words stands.
+  /// Returns the pages that contain at least one of `words`, in page order.
   func hits(for words: [String], by server: NodeID) -> [ScatterGather.Hit] {
     let postings = words.map { self[$0] }
     return Set(postings.joined().map(\.page)).sorted().map { page in

@@ -1,13 +1,14 @@
 import Engine
 
-/// A slow service takes all threads of its caller, and so brings down requests that never needed it.
+/// An API gateway in which one slow service can tie up every thread, and so fail requests that never needed
+/// it.
 ///
-/// The second node is the gateway. It gets 15 requests a second for recs, and 15 for playback. Each holds a
-/// thread until the service answers or `timeout` is over. A request that finds no thread fails at once.
-/// With `bulkhead`, each service has half of the threads to itself. With `breaker`, each service has a
-/// `CircuitBreaker`, which counts errors, timeouts and requests without a thread as failures. With
-/// `fallback`, a list of popular films stands in for an answer of recs. The classic mistakes are one pool for
-/// all (`bulkhead off`), and waiting for ever (`timeout 0s`).
+/// The second node is the gateway. It receives 15 requests per second for recs and another 15 for playback.
+/// Each request holds a thread until the service responds or `timeout` expires, and fails immediately if no
+/// thread is free. With `bulkhead`, each service gets its own half of the threads. With `breaker`, each
+/// service has a `CircuitBreaker` that counts errors, timeouts and rejected requests as failures. With
+/// `fallback`, a list of popular movies replaces a failed response from recs. The classic mistakes are
+/// sharing one thread pool (`bulkhead off`) and waiting forever (`timeout 0s`).
 ///
 /// The timeout and the breaker use Hystrix's defaults.
 struct APIGateway: System {
@@ -24,13 +25,16 @@ struct APIGateway: System {
   var recsErrors = 0
 
   init() {}
+
   static let description = SystemDescription(
     name: "api-gateway", version: 3, title: "Circuit breakers and bulkheads",
     summary: "A gateway calls recs and playback, with timeouts, bulkheads, circuit breakers and a fallback.",
     sources: ["Nygard, Release It!, Pragmatic Bookshelf, 2007", "Netflix, Hystrix wiki: How it Works"],
     leftOut: "retries, adaptive concurrency limits, and services that get slower under load",
     shape: .row, nodes: ["recs", "gateway", "playback"])
+
   static let latency = Duration.microseconds(500)
+
   static let parameters: [Parameter<Self>] = [
     .time(
       "timeout", \.timeout, .zero...(.seconds(10)),
@@ -48,6 +52,7 @@ struct APIGateway: System {
     .time("recs_latency", \.recsTakes, .milliseconds(1)...(.seconds(10)), "how long recs takes on average"),
     .count("recs_errors", \.recsErrors, 0...100, "the percentage of calls to recs that return an error"),
   ]
+
   static let metrics: [Metric<Self>] = [
     Metric("plays_started", .int, "successful playback requests") { .int($0.tally(.started).total) },
     Metric("plays_failed", .int, "failed playback requests") { .int($0.tally(.failed).total) },
@@ -56,6 +61,7 @@ struct APIGateway: System {
     },
     Metric("error_pages", .int, "requests for recs that got an error") { .int($0.tally(.error).total) },
   ]
+
   static let series: [Series<Self>] = [
     Series("started", "movies that started", unit: .perSecond, chart: "Playback") { $0.seconds(.started) },
     Series("failed", "movies that failed to start", unit: .perSecond, chart: "Playback") {
@@ -67,24 +73,29 @@ struct APIGateway: System {
     Series("popular", "pages with the fallback", unit: .perSecond, chart: "Pages") { $0.seconds(.popular) },
     Series("error", "pages with an error", unit: .perSecond, chart: "Pages") { $0.seconds(.error) },
   ]
+
   static let invariants: [Invariant<Server>] = [
     Invariant("no service starves another of threads", monitor: StarvationMonitor())
   ]
+
   static let eventualInvariants: [Invariant<Server>] = [
     Invariant("no thread waits forever for a response") { $0.allSatisfy { !$0.hasLeaked } },
     Invariant("a healthy service's breaker is closed") { $0.allSatisfy(\.callsHealthyServices) },
   ]
+
   static let settling = APIGateway().recovery
-  /// The last failure can open a breaker for as long as it is in the window.
+
+  /// Includes a full window, because the last failure can trip a breaker until it ages out.
   var recovery: Duration {
-    let calls: Duration = max(timeout, recsTakes) * 3
-    return calls + window + sleep + Duration.seconds(2)
+    let drainTime: Duration = max(timeout, recsTakes) * 3
+    return drainTime + window + sleep + Duration.seconds(2)
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Server {
     guard case .restart(let calls) = power else { return Server(id, nodes.count, self, calls: 0) }
     return Server(id, nodes.count, self, calls: calls)
   }
+
   func adjust(_ node: inout Server) { node.adopt(self) }
 }
 
@@ -93,14 +104,17 @@ extension Simulation<APIGateway> {
     let gateway = replicas.count > 1 ? process(lastAt: APIGateway.gateway) : nil
     return gateway?.tallies[outcome.rawValue] ?? APIGateway.Tally()
   }
+
   fileprivate func seconds(_ outcome: APIGateway.Outcome) -> [Int] {
     tally(outcome).seconds.series(until: now)
   }
 }
 
 extension APIGateway {
-  /// What a user gets from a request for playback, or from one for recs.
+  /// The outcome of a request: `started` or `failed` for playback, and one of the other three for recs.
   fileprivate enum Outcome: Int, CaseIterable { case started, failed, personal, popular, error }
+
+  /// How often an outcome has occurred, in total and per second.
   fileprivate struct Tally: Sendable {
     var total = 0
     var seconds = EachSecond()
@@ -109,46 +123,56 @@ extension APIGateway {
   static let recs = NodeID(0)
   static let gateway = NodeID(1)
   static let playback = NodeID(2)
-  /// The microseconds between two requests for one service: 15 a second on average.
+  /// The interval between requests for one service, in microseconds. It averages 15 requests per second.
   private static let gap: ClosedRange<Int64> = 33_333...100_000
+
   private var breakerSettings: CircuitBreaker.Settings {
     CircuitBreaker.Settings(
       window: window.inMicroseconds, volumeThreshold: volume, errorThreshold: threshold,
       sleepWindow: sleep.inMicroseconds)
   }
-  /// The microseconds that a service takes for a call.
+
+  /// Returns the range of a service's processing time, in microseconds.
   private func work(of service: NodeID) -> ClosedRange<Int64> {
     let mean = service == Self.recs ? recsTakes.inMicroseconds : 50_000
     let spread = mean / 5
     return (mean - spread)...(mean + spread)
   }
+
+  /// Returns an upper bound on a fault-free call's duration, in microseconds.
   private func longestCall(to service: NodeID) -> Int64 {
     work(of: service).upperBound + 4 * Self.latency.inMicroseconds
   }
-  /// Whether the parameters let every request for a service succeed while there is no fault.
+
+  /// Returns whether, with these settings and no faults, every request for the service succeeds.
   private func isHealthy(_ service: NodeID) -> Bool {
     if service == Self.recs, recsErrors > 0 { return false }
     if timeout > .zero, timeout.inMicroseconds <= longestCall(to: service) { return false }
-    let longest = max(longestCall(to: service), bulkhead ? 0 : longestCall(to: Self.recs))
-    return Int(longest / Self.gap.lowerBound) < threads / 2
+    let maxDuration = max(longestCall(to: service), bulkhead ? 0 : longestCall(to: Self.recs))
+    return Int(maxDuration / Self.gap.lowerBound) < threads / 2
   }
 
-  /// The gateway, or one of its two services. Further nodes have nothing to do.
+  /// The gateway or one of its two services. Any additional nodes are idle.
   struct Server: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
       case request(Int), response(Int, ok: Bool)
     }
+
     enum Timer: Hashable, NamedKinds {
       case arrive(NodeID), timeout(Int), done(Int)
     }
+
+    /// An outstanding call to a service.
     private struct Call: Sendable {
       let number: Int
       let since: Int64
-      /// Nil if breakers were off when it began.
+      /// Nil if breakers were disabled when the call started.
       let permit: CircuitBreaker.Permit?
     }
-    /// What the gateway keeps for a service. Each call holds a thread.
+
+    /// The gateway's state for one service. Each outstanding call holds a thread.
     private struct Dependency: Sendable {
       let node: NodeID
       var calls: [Call] = []
@@ -156,7 +180,7 @@ extension APIGateway {
     }
 
     private(set) var settings: APIGateway
-    /// How many calls it has made. It is on disk, so that a late answer never matches a newer call.
+    /// The number of calls made so far. It's persisted so that a late response can't match a newer call.
     private(set) var disk: Int
     private var dependencies: [Dependency] = []
     private var workers = Workers<Int>()
@@ -165,34 +189,43 @@ extension APIGateway {
     private var started = SlidingWindowCounter()
     fileprivate private(set) var tallies = Outcome.allCases.map { _ in Tally() }
 
-    init(_ id: NodeID, _ nodes: Int, _ settings: APIGateway, calls: Int) {
+    init(_ id: NodeID, _ nodeCount: Int, _ settings: APIGateway, calls: Int) {
       self.settings = settings
       disk = calls
       guard id == APIGateway.gateway else { return }
-      let services = [APIGateway.recs, APIGateway.playback].filter { $0.index < nodes }
+      let services = [APIGateway.recs, APIGateway.playback].filter { $0.index < nodeCount }
       dependencies = services.map { Dependency(node: $0) }
     }
+
     fileprivate mutating func adopt(_ settings: APIGateway) {
       self.settings = settings
-      if !settings.breaker { for index in dependencies.indices { dependencies[index].breaker = .init() } }
+      guard !settings.breaker else { return }
+      for index in dependencies.indices { dependencies[index].breaker = CircuitBreaker() }
     }
-    mutating func keepMeasures(of last: Server) { tallies = last.tallies }
+
+    mutating func keepMeasures(of previous: Server) { tallies = previous.tallies }
 
     private var busyThreads: Int { dependencies.reduce(0) { $0 + $1.calls.count } }
+
     fileprivate var hasLeaked: Bool {
-      let longest = settings.recovery.inMicroseconds - 1_000_000
-      return dependencies.contains { $0.calls.contains { now - $0.since > longest } }
+      let maxAge = settings.recovery.inMicroseconds - 1_000_000
+      return dependencies.contains { $0.calls.contains { now - $0.since > maxAge } }
     }
+
     fileprivate var callsHealthyServices: Bool {
       dependencies.allSatisfy { $0.breaker.state == .closed || !settings.isHealthy($0.node) }
     }
-    /// `rrr.....pp`: recs fills the pool from the left, and playback from the right.
+
+    /// The thread pool as text, such as `rrr.....pp`. Calls to recs fill it from the left, and calls to
+    /// playback from the right.
     private var signs: String {
-      let recs = dependencies[0].calls.count
-      let busy = busyThreads
-      let free = String(repeating: ".", count: max(0, settings.threads - busy))
-      return String(repeating: "r", count: recs) + free + String(repeating: "p", count: busy - recs)
+      let recsCount = dependencies[0].calls.count
+      let busyCount = busyThreads
+      let idleThreads = String(repeating: ".", count: max(0, settings.threads - busyCount))
+      return String(repeating: "r", count: recsCount) + idleThreads
+        + String(repeating: "p", count: busyCount - recsCount)
     }
+
     static let fields: [NodeField<Server>] = [
       NodeField("pool", .text, "the threads: r is waiting on recs, p on playback, and a dot is idle") {
         $0.dependencies.isEmpty ? .none : .text($0.signs)
@@ -207,21 +240,24 @@ extension APIGateway {
         $0.dependencies.isEmpty ? .int($0.workers.working) : .none
       },
     ]
+
     var badge: Badge {
       guard let state = dependencies.first?.breaker.state else { return Badge() }
-      let text = state == .closed ? "" : state == .open ? "OPEN" : "TRIAL"
       let isFailing = started.count(at: now) < requested.count(at: now)
-      return Badge(text, tone: isFailing ? .bad : state == .closed ? .plain : .waiting)
+      if state == .closed { return Badge("", tone: isFailing ? .bad : .plain) }
+      return Badge(state == .open ? "OPEN" : "TRIAL", tone: isFailing ? .bad : .waiting)
     }
+
     private var startedShare: Value {
-      let all = requested.count(at: now)
-      let good = started.count(at: now)
-      return all == 0 ? .none : .percent(ppm: good * 100 / all * 10_000)
+      let total = requested.count(at: now)
+      let successes = started.count(at: now)
+      return total == 0 ? .none : .percent(ppm: successes * 100 / total * 10_000)
     }
 
     mutating func start(_ io: inout Effects<Self>) {
       for dependency in dependencies { set(.arrive(dependency.node), within: APIGateway.gap, &io) }
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch timer {
@@ -231,59 +267,71 @@ extension APIGateway {
       case .timeout(let number): end(number, succeeded: false, &io)
       case .done(let worker):
         guard let number = workers.finish(worker) else { return }
-        let fails = io.id == APIGateway.recs && io.random.chance(ppm: settings.recsErrors * 10_000)
-        io.send(.response(number, ok: !fails), to: APIGateway.gateway)
+        let isError = io.id == APIGateway.recs && io.random.chance(ppm: settings.recsErrors * 10_000)
+        io.send(.response(number, ok: !isError), to: APIGateway.gateway)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch message {
       case .request(let number):
         let worker = workers.begin(number)
         set(.done(worker), within: settings.work(of: io.id), &io)
-      case .response(let number, let ok):
+      case .response(let number, let isOK):
         io.cancel(.timeout(number))
-        end(number, succeeded: ok, &io)
+        end(number, succeeded: isOK, &io)
       }
     }
+
     private func set(_ timer: Timer, within range: ClosedRange<Int64>, _ io: inout Effects<Self>) {
       let delay = io.random.microseconds(range.lowerBound, through: range.upperBound)
       io.setTimer(timer, after: .microseconds(delay))
     }
 
-    /// Asks the breaker first and the pool second, as Hystrix does.
+    /// Calls the dependency at `index` if its breaker and then the pool allow it, the same order as in
+    /// Hystrix.
     private mutating func begin(_ index: Int, _ io: inout Effects<Self>) {
       var permit: CircuitBreaker.Permit?
       if settings.breaker {
         permit = dependencies[index].breaker.admit(at: now, settings.breakerSettings)
-        if permit == nil { return respond(index, nil, succeeded: false, &io) }
+        if permit == nil {
+          respond(index, nil, succeeded: false, &io)
+          return
+        }
       }
-      let own = dependencies[index].calls.count
-      guard settings.bulkhead ? own < settings.threads / 2 : busyThreads < settings.threads else {
-        return respond(index, permit, succeeded: false, &io)
+      let hasFreeThread =
+        settings.bulkhead
+        ? dependencies[index].calls.count < settings.threads / 2 : busyThreads < settings.threads
+      guard hasFreeThread else {
+        respond(index, permit, succeeded: false, &io)
+        return
       }
       disk += 1
       dependencies[index].calls.append(Call(number: disk, since: now, permit: permit))
       io.send(.request(disk), to: dependencies[index].node)
       if settings.timeout > .zero { io.setTimer(.timeout(disk), after: settings.timeout) }
     }
+
     private mutating func end(_ number: Int, succeeded: Bool, _ io: inout Effects<Self>) {
       for index in dependencies.indices {
-        guard let place = dependencies[index].calls.firstIndex(where: { $0.number == number }) else {
+        guard let position = dependencies[index].calls.firstIndex(where: { $0.number == number }) else {
           continue
         }
-        let call = dependencies[index].calls.remove(at: place)
+        let call = dependencies[index].calls.remove(at: position)
         respond(index, call.permit, succeeded: succeeded, &io)
       }
     }
-    /// Counts what the user gets, and tells the breaker.
+
+    /// Records a request's outcome in the tallies and in the dependency's breaker.
     private mutating func respond(
       _ index: Int, _ permit: CircuitBreaker.Permit?, succeeded: Bool, _ io: inout Effects<Self>
     ) {
       let service = dependencies[index].node
       let outcome: Outcome
       if service == APIGateway.recs {
-        outcome = succeeded ? .personal : settings.fallback ? .popular : .error
+        let failure: Outcome = settings.fallback ? .popular : .error
+        outcome = succeeded ? .personal : failure
       } else {
         outcome = succeeded ? .started : .failed
         requested.note(now)
@@ -292,10 +340,12 @@ extension APIGateway {
       tallies[outcome.rawValue].total += 1
       tallies[outcome.rawValue].seconds.count(at: now)
       guard let permit, settings.breaker else { return }
-      let before = dependencies[index].breaker.state
+      let previousState = dependencies[index].breaker.state
       dependencies[index].breaker.record(permit, succeeded: succeeded, at: now, settings.breakerSettings)
       let state = dependencies[index].breaker.state
-      if state != before { io.note("\(state == .open ? "opens" : "closes") the breaker for \(service)") }
+      if state != previousState {
+        io.note("\(state == .open ? "opens" : "closes") the breaker for \(service)")
+      }
     }
   }
 }

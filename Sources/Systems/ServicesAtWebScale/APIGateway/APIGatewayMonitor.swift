@@ -1,7 +1,7 @@
 import Engine
 
 extension APIGateway {
-  /// Rejects a request that's turned away while calls to the other service hold every thread.
+  /// Checks that no request arrives to find every thread held by calls to the other service.
   struct StarvationMonitor: Monitor {
     /// The service that each unfinished call went to, by call number.
     private var calls: [Int: NodeID] = [:]

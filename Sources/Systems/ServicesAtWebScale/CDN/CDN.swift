@@ -1,13 +1,15 @@
 import Engine
 
-/// Caches near the viewers answer most of them, so that few wait for the distant origin and its narrow line.
+/// A CDN whose edge caches serve most viewers, so that few wait on the distant origin's limited bandwidth.
 ///
-/// The first node is the origin. Each other one is an edge, with the viewers of its city. These ask for 1,000
-/// videos: old films by Zipf's law, and from `premiere` on the 20 episodes of a series, for 10 s in crowds.
-/// An edge keeps the videos that were used last. It trusts a copy for `ttl`, and then asks whether the copy
-/// is still good. With `prefetch`, it fetches the episodes before anybody asks. With `collapse`, viewers of
-/// one video share a fetch. The request `publish` replaces episode 1, and with `purge` the origin tells the
-/// edges so, once. With `expire off`, they rely on that message alone (the classic mistake).
+/// The first node is the origin, and every other node is an edge that serves one city. Viewers choose among
+/// 1,000 videos: a back catalog of movies with Zipf-distributed popularity and, starting at `premiere`, the
+/// 20 episodes of a new series, which draws a crowd for 10 s. Each edge has an LRU cache. It treats a copy as
+/// fresh for `ttl`, and then revalidates it with the origin. With `prefetch`, it fetches the episodes before
+/// the premiere. With `collapse`, concurrent misses for a video share one fetch.
+///
+/// The `publish` request replaces episode 1. With `purge`, the origin then sends each edge a single
+/// invalidation. With `expire off` (the classic mistake), the edges rely on that message alone.
 struct CDN: System {
   var cache = 50
   var premiere = Duration.seconds(6)
@@ -19,6 +21,7 @@ struct CDN: System {
   var bandwidth = 50
 
   init() {}
+
   static let description = SystemDescription(
     name: "cdn", version: 3, title: "Content delivery network",
     summary: "Three edges cache the origin's videos. At 6 s, a new series draws a crowd.",
@@ -28,7 +31,9 @@ struct CDN: System {
     ],
     leftOut: "rerouting viewers when their edge is down, and videos of different sizes",
     shape: .tree, nodes: ["origin", "tokyo", "berlin", "rio"], examples: ["publish"])
+
   static let latency = Duration.milliseconds(75)
+
   static let parameters: [Parameter<Self>] = [
     .count("cache", \.cache, 0...1_000, "how many videos an edge can cache"),
     .time("prefetch", \.prefill, .zero...(.seconds(60)), "how early the edges start prefetching the series"),
@@ -39,6 +44,7 @@ struct CDN: System {
     .count("bandwidth", \.bandwidth, 5...1_000, "how many videos the origin can send per second"),
     .time("premiere", \.premiere, .zero...(.seconds(60)), "when the series comes out"),
   ]
+
   static let metrics: [Metric<Self>] = [
     Metric("hit_ratio", .percent, "the share of viewers served from a cache") { run in
       .percent(ppm: run.total(\.hits) * 100 / max(1, run.total(\.count)) * 10_000)
@@ -50,41 +56,49 @@ struct CDN: System {
       .int($0.total(\.gaveUp))
     },
   ]
+
   static let series: [Series<Self>] = [
     Series("hits", "served from a cache", unit: .perSecond, chart: "Viewers") { $0.sums(\.hitsBySecond) },
     Series("misses", "had to wait", unit: .perSecond, chart: "Viewers") { $0.sums(\.missesBySecond) },
   ]
+
   static let invariants = [
     Invariant<Site>("no edge serves a stale version for longer than the TTL") { sites in
-      guard let replaced = sites.first(where: \.isOrigin)?.disk else { return true }
+      guard let replacementTimes = sites.first(where: \.isOrigin)?.disk else { return true }
       return sites.allSatisfy { site in
-        guard let hit = site.lastHit, hit.version <= replaced.count else { return true }
-        return replaced[hit.version - 1] >= hit.currentAt
+        guard let hit = site.lastHit, hit.version <= replacementTimes.count else { return true }
+        return replacementTimes[hit.version - 1] >= hit.mustBeCurrentAt
       }
     }
   ]
+
   static let progressProperties = [
     ProgressProperty<Site>("a viewer gets a video", atLeastEvery: .seconds(5)) {
       $0.reduce(0) { $0 + $1.audience.served }
     }
   ]
-  /// An edge whose clock runs slow trusts its copies for too long.
+
+  /// Clock faults are excluded, because an edge with a slow clock treats its copies as fresh for too long.
   static let survives = FaultKind.usual.filter { $0 != .clock }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<[Instant]>) -> Site {
     if case .restart(let disk) = power { return Site(id, nodes, self, disk: disk) }
     return Site(id, nodes, self, disk: [])
   }
+
   func adjust(_ node: inout Site) { node.adjust(to: self) }
 
-  /// The round trip between a viewer and the edge of the same city.
+  /// The round-trip time between a viewer and the local edge.
   static let lastMile = Duration.milliseconds(10)
+  /// How long a viewer waits before giving up.
   static let patience = Duration.seconds(3)
 }
 
 extension Simulation<CDN> {
   fileprivate var audiences: [CDN.Audience] { replicas.compactMap { process(lastAt: $0.id)?.audience } }
+
   fileprivate func total(_ count: (CDN.Audience) -> Int) -> Int { audiences.map(count).reduce(0, +) }
+
   fileprivate func sums(_ meter: (CDN.Audience) -> EachSecond) -> [Int] {
     audiences.reduce(EachSecond().series(until: now)) { sums, audience in
       zip(sums, meter(audience).series(until: now)).map { $0 + $1 }
@@ -93,44 +107,60 @@ extension Simulation<CDN> {
 }
 
 extension CDN {
+  /// A request that replaces episode 1 with a new version.
   struct Publish: ClientRequest {
     static var usages: [Usage] { [Usage("publish", [], "replaces episode 1 at the origin")] }
-    init?(words: [Word]) { if words.map(\.text) != ["publish"] { return nil } }
+
+    init?(words: [Word]) {
+      guard words.map(\.text) == ["publish"] else { return nil }
+    }
+
     var effect: Operation.Effect { .none }
     var key: String? { nil }
     var input: Value? { nil }
   }
 
-  /// The origin, or an edge.
+  /// The origin or an edge.
   struct Site: Node {
     enum Message: NamedKinds {
-      /// Names the version that the edge has, or 0.
+      /// A conditional request. It carries the version that the edge has cached, or 0 if it has none.
       case fetch(Copy)
       case video(Copy)
-      /// The edge's copy is still good. This answer is so short that it does not wait for the line.
+      /// Confirms that the edge's copy is current. The response is so small that it bypasses the send queue.
       case notModified(Copy)
       case purge(below: Int)
     }
+
     enum Timer: String, CaseIterable, NamedKinds { case film, episode, tick, sent }
-    private struct Viewer: Sendable { let video: Video, since: Instant, sharesFetch: Bool }
+
+    /// A viewer who's waiting on a cache miss.
+    private struct Viewer: Sendable {
+      let video: Video
+      let since: Instant
+      /// Whether the request was collapsed into another viewer's fetch.
+      let sharesFetch: Bool
+    }
+
+    private static let tickInterval = Duration.milliseconds(200)
 
     let isOrigin: Bool
     private let nodes: [NodeID]
     private var settings: CDN
-    /// Of the origin: when each version of episode 1 was replaced.
+    /// On the origin, when each version of episode 1 was replaced.
     private(set) var disk: [Instant]
     private var line = Deque<(copy: Copy, edge: NodeID)>()
 
     private var cache = LRUCache()
     private var waiting: [Viewer] = []
-    /// Older versions of episode 1 were purged. One of them can still be on its way.
+    /// Versions of episode 1 below this have been purged, even if they're still in flight.
     private var leastVersion = 1
     private var prefilled = 0
     private var isSeriesOut = false
+    /// The version of episode 1 that this edge served last.
     private var shown: Int?
     fileprivate private(set) var audience = Audience()
-    /// The last hit on episode 1, and the time until which the ttl promises that it was not replaced.
-    fileprivate private(set) var lastHit: (version: Int, currentAt: Instant)?
+    /// The latest cache hit on episode 1. The TTL guarantees that its version was current one TTL earlier.
+    fileprivate private(set) var lastHit: (version: Int, mustBeCurrentAt: Instant)?
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: CDN, disk: [Instant]) {
       isOrigin = id.index == 0
@@ -138,11 +168,14 @@ extension CDN {
       self.settings = settings
       self.disk = disk
     }
+
     fileprivate mutating func adjust(to settings: CDN) {
       self.settings = settings
       cache.trim(to: settings.cache)
     }
-    mutating func keepMeasures(of last: Site) { audience = last.audience }
+
+    mutating func keepMeasures(of previous: Site) { audience = previous.audience }
+
     static let fields: [NodeField<Site>] = [
       NodeField("wait", .time, "on an edge: the median wait of its last 20 viewers") {
         $0.audience.medianWait
@@ -161,14 +194,17 @@ extension CDN {
         ($0.isOrigin ? $0.version(of: .pilot) : $0.shown).map(Value.int) ?? .none
       },
     ]
+
     var badge: Badge { Badge(tone: line.count > 10 || waiting.count > 10 ? .waiting : .plain) }
+
     private func ofEdge(_ count: Int) -> Value { isOrigin ? .none : .int(count) }
 
     mutating func start(_ io: inout Effects<Self>) {
       guard !isOrigin else { return }
       awaitViewer(.film, perSecond: 8, &io)
-      io.setTimer(.tick, after: .milliseconds(200))
+      io.setTimer(.tick, after: Self.tickInterval)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .film:
@@ -176,13 +212,15 @@ extension CDN {
         awaitViewer(.film, perSecond: 8, &io)
       case .episode:
         admit(viewerOf: .episode(&io.random), &io)
-        awaitViewer(.episode, perSecond: untilPremiere(at: io.monotonic) > .seconds(-10) ? 60 : 6, &io)
+        let isPeak = untilPremiere(at: io.monotonic) > .seconds(-10)
+        awaitViewer(.episode, perSecond: isPeak ? 60 : 6, &io)
       case .tick: tick(&io)
       case .sent:
         if let next = line.popFirst() { io.send(.video(next.copy), to: next.edge) }
         if !line.isEmpty { transmit(&io) }
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .fetch(let copy): answer(copy, of: sender, &io)
@@ -199,57 +237,74 @@ extension CDN {
       }
     }
 
-    // MARK: The origin
+    // MARK: Origin
 
     private func version(of video: Video) -> Int { video == .pilot ? disk.count + 1 : 1 }
+
     mutating func serve(_ request: Publish, call: CallID, _ io: inout Effects<Self>) {
-      guard isOrigin else { return io.reply(.none, to: call, .refused) }
+      guard isOrigin else {
+        io.reply(.none, to: call, .refused)
+        return
+      }
       disk.append(io.monotonic)
       if settings.purges { io.broadcast(.purge(below: version(of: .pilot)), to: Array(nodes.dropFirst())) }
       io.reply(.int(version(of: .pilot)), to: call)
     }
-    private mutating func answer(_ old: Copy, of edge: NodeID, _ io: inout Effects<Self>) {
-      let copy = Copy(video: old.video, version: version(of: old.video), asked: old.asked)
-      if copy.version == old.version { return io.send(.notModified(copy), to: edge) }
-      // Behind a longer queue, the video would come when its viewer has left.
+
+    private mutating func answer(_ cachedCopy: Copy, of edge: NodeID, _ io: inout Effects<Self>) {
+      let copy = Copy(
+        video: cachedCopy.video, version: version(of: cachedCopy.video), asked: cachedCopy.asked)
+      if copy.version == cachedCopy.version {
+        io.send(.notModified(copy), to: edge)
+        return
+      }
+      // Shed load once the queue holds 2.5 s of work, since the viewer would be gone by the time it's sent.
       guard line.count < settings.bandwidth * 5 / 2 else { return }
       line.append((copy, edge))
       if line.count == 1 { transmit(&io) }
     }
+
     private func transmit(_ io: inout Effects<Self>) {
       io.setTimer(.sent, after: .microseconds(1_000_000 / settings.bandwidth))
     }
 
-    // MARK: An edge
+    // MARK: Edge
 
     private func untilPremiere(at now: Instant) -> Duration { settings.premiere - (now - Instant.zero) }
+
     private func awaitViewer(_ timer: Timer, perSecond rate: Int, _ io: inout Effects<Self>) {
-      let gap = io.random.exponential(mean: .microseconds(1_000_000 / rate))
-      io.setTimer(timer, after: gap)
+      let delay = io.random.exponential(mean: .microseconds(1_000_000 / rate))
+      io.setTimer(timer, after: delay)
     }
+
     private func isFresh(_ copy: Copy, at now: Instant) -> Bool {
       if copy.video == .pilot, copy.version < leastVersion { return false }
-      return !settings.expires || now - copy.asked < settings.ttl  // RFC 9111, 4.2
+      return !settings.expires || now - copy.asked < settings.ttl  // RFC 9111, §4.2
     }
+
     private mutating func admit(viewerOf video: Video, _ io: inout Effects<Self>) {
       let now = io.monotonic
       if let copy = cache[video], isFresh(copy, at: now) {
         cache.use(copy, capacity: settings.cache)
         audience.arrive(isHit: true, at: now)
         if video == .pilot { lastHit = (copy.version, now - settings.ttl) }
-        return show(copy, after: .zero)
+        show(copy, after: .zero)
+        return
       }
       audience.arrive(isHit: false, at: now)
-      // A fetch that has had no answer for a second may be lost.
-      let recently: Instant = now - .seconds(1)
-      let shares =
-        settings.collapses && waiting.contains { $0.video == video && !$0.sharesFetch && $0.since > recently }
-      waiting.append(Viewer(video: video, since: now, sharesFetch: shares))
-      if !shares { fetch(video, asked: now, &io) }
+      // Only join a fetch from the last second, because an older one may have been lost.
+      let cutoff: Instant = now - .seconds(1)
+      let sharesFetch =
+        settings.collapses && waiting.contains { $0.video == video && !$0.sharesFetch && $0.since > cutoff }
+      waiting.append(Viewer(video: video, since: now, sharesFetch: sharesFetch))
+      if !sharesFetch { fetch(video, asked: now, &io) }
     }
-    private func fetch(_ video: Video, asked: Instant, _ io: inout Effects<Self>) {
-      io.send(.fetch(Copy(video: video, version: cache[video]?.version ?? 0, asked: asked)), to: nodes[0])
+
+    private func fetch(_ video: Video, asked time: Instant, _ io: inout Effects<Self>) {
+      io.send(.fetch(Copy(video: video, version: cache[video]?.version ?? 0, asked: time)), to: nodes[0])
     }
+
+    /// Caches a copy from the origin, and serves the viewers who were waiting for it.
     private mutating func take(_ copy: Copy, at now: Instant) {
       if copy.version >= cache[copy.video]?.version ?? 0 { cache.use(copy, capacity: settings.cache) }
       func isServed(_ viewer: Viewer) -> Bool {
@@ -258,23 +313,26 @@ extension CDN {
       for viewer in waiting where isServed(viewer) { show(copy, after: now - viewer.since) }
       waiting.removeAll(where: isServed)
     }
+
     private mutating func show(_ copy: Copy, after wait: Duration) {
       if copy.video == .pilot { shown = copy.version }
       audience.watch(copy.video, after: wait + CDN.lastMile)
     }
-    /// Lets viewers give up, and opens the series or fetches its next episode ahead of time.
+
+    /// Times out waiting viewers, then either releases the series or prefetches its next episode.
     private mutating func tick(_ io: inout Effects<Self>) {
       let now = io.monotonic
-      let left = untilPremiere(at: now)
-      io.setTimer(.tick, after: .milliseconds(200))
+      let timeLeft = untilPremiere(at: now)
+      io.setTimer(.tick, after: Self.tickInterval)
       while let viewer = waiting.first, now - viewer.since >= CDN.patience {
-        audience.giveUp(waiting.removeFirst().video)
+        waiting.removeFirst()
+        audience.giveUp(viewer.video)
       }
-      if left <= .zero, !isSeriesOut {
+      if timeLeft <= .zero, !isSeriesOut {
         isSeriesOut = true
         wake(.episode, &io)
       }
-      guard left > .zero, left <= settings.prefill, prefilled < Video.episodes else { return }
+      guard timeLeft > .zero, timeLeft <= settings.prefill, prefilled < Video.episodes else { return }
       fetch(Video(index: prefilled), asked: now, &io)
       prefilled += 1
     }

@@ -1,8 +1,9 @@
 import Engine
 
-/// The videos of `CDN`, the cache of an edge, and what its viewers go through.
+/// The CDN's video catalog, edge cache and viewer statistics.
 extension CDN {
-  /// The episodes come first, and then the films in the order of their popularity.
+  /// A video in the catalog. The episodes have the lowest indices, followed by the movies, most popular
+  /// first.
   struct Video: Equatable, Sendable {
     let index: Int
     static let episodes = 20
@@ -12,97 +13,117 @@ extension CDN {
     var isEpisode: Bool { index < Self.episodes }
     var name: String { isEpisode ? "ep\(index + 1)" : "film\(index - Self.episodes + 1)" }
 
-    /// The running sums of Zipf's law with the exponent 1.5. Real demand is flatter, but with this one a
-    /// cache is warm after a hundred viewers.
+    /// Cumulative weights of a Zipf distribution with exponent 1.5. Real demand is flatter, but this warms up
+    /// a cache within a hundred viewers.
     private static let demand: [Int64] = (1...films).reduce(into: []) { sums, rank in
       let weight: Double = 1e9 / (Double(rank) * Double(rank).squareRoot())
       sums.append((sums.last ?? 0) + Int64(weight))
     }
+
+    /// Picks a movie according to its popularity.
     static func film(_ random: inout Random) -> Video {
-      let lot = random.below(demand[films - 1])
-      return Video(index: episodes + (demand.firstIndex { lot < $0 } ?? 0))
+      let sample = random.below(demand[films - 1])
+      return Video(index: episodes + (demand.firstIndex { sample < $0 } ?? 0))
     }
-    /// A quarter of the viewers begin at the beginning, and the others anywhere.
+
+    /// Picks episode 1 for a quarter of the viewers, and any episode with equal probability for the rest.
     static func episode(_ random: inout Random) -> Video {
       random.below(4) == 0 ? pilot : Video(index: Int(random.below(Int64(episodes))))
     }
   }
 
+  /// One version of a video, in a cache or in a message.
   struct Copy: Sendable, CustomStringConvertible {
     let video: Video
     let version: Int
-    /// When the edge asked for it. Its age counts from then, because the answer may have been long under way.
+    /// When the edge requested it. Its age is measured from then, because the response may have been delayed.
     let asked: Instant
     var description: String { video.name }
   }
 
-  /// A cache that makes room by dropping what was least recently used.
+  /// A cache that evicts the least recently used video when it's full.
   struct LRUCache: Sendable {
-    /// The one that was used last comes last.
+    /// Ordered from least to most recently used.
     private var copies: [Copy] = []
     private(set) var episodes = 0
 
     subscript(video: Video) -> Copy? { copies.last { $0.video == video } }
+
+    /// Inserts or replaces a copy, and marks it as the most recently used.
     mutating func use(_ copy: Copy, capacity: Int) {
-      if let place = copies.lastIndex(where: { $0.video == copy.video }) {
-        copies.remove(at: place)
+      if let index = copies.lastIndex(where: { $0.video == copy.video }) {
+        copies.remove(at: index)
       } else if copy.video.isEpisode {
         episodes += 1
       }
       copies.append(copy)
       trim(to: capacity)
     }
+
     mutating func trim(to capacity: Int) {
-      while copies.count > capacity { if copies.removeFirst().video.isEpisode { episodes -= 1 } }
+      while copies.count > capacity {
+        let evictedCopy = copies.removeFirst()
+        if evictedCopy.video.isEpisode { episodes -= 1 }
+      }
     }
   }
 
-  /// The measurements of one city's viewers.
+  /// Statistics about one edge's viewers.
   struct Audience: Sendable {
     private(set) var count = 0
     private(set) var hits = 0
     private(set) var served = 0
     private(set) var hitsBySecond = EachSecond()
     private(set) var missesBySecond = EachSecond()
-    /// Of those who wanted an episode.
+    /// The number of viewers who gave up waiting for an episode.
     private(set) var gaveUp = 0
+    /// The longest wait for an episode.
     private(set) var worstWait = Duration.zero
-    /// The last 20 waits in milliseconds: in the order in which they ended, and by their length.
+    /// The last 20 waits in milliseconds, oldest first.
     private var waits: [Int64] = []
+    /// The same waits in ascending order, for the median.
     private var sorted: [Int64] = []
-    /// A bit for each of the last 20 viewers, which is set for a hit.
+    /// One bit for each of the last 20 viewers, set for a cache hit.
     private var hitBits = 0
     private static let window = 20
 
     var medianWait: Value { sorted.isEmpty ? .none : .time(.milliseconds(sorted[sorted.count / 2])) }
+
     var recentHits: Value {
       guard count > 0 else { return .none }
       return .percent(ppm: hitBits.nonzeroBitCount * 100 / min(count, Self.window) * 10_000)
     }
+
     mutating func arrive(isHit: Bool, at now: Instant) {
       count += 1
       hitBits = hitBits * 2 % (1 << Self.window)
-      guard isHit else { return missesBySecond.count(at: now.microseconds) }
-      hits += 1
-      hitBits += 1
-      hitsBySecond.count(at: now.microseconds)
+      if isHit {
+        hits += 1
+        hitBits += 1
+        hitsBySecond.count(at: now.microseconds)
+      } else {
+        missesBySecond.count(at: now.microseconds)
+      }
     }
+
     mutating func watch(_ video: Video, after wait: Duration) {
       served += 1
       note(wait, for: video)
     }
+
     mutating func giveUp(_ video: Video) {
       if video.isEpisode { gaveUp += 1 }
       note(CDN.patience, for: video)
     }
+
     private mutating func note(_ wait: Duration, for video: Video) {
-      let length = wait.inMicroseconds / 1_000
-      if video.isEpisode { worstWait = max(worstWait, .milliseconds(length)) }
-      waits.append(length)
-      sorted.insert(length, at: sorted.firstIndex { $0 >= length } ?? sorted.count)
-      if waits.count > Self.window, let place = sorted.firstIndex(of: waits.removeFirst()) {
-        sorted.remove(at: place)
-      }
+      let milliseconds = wait.inMicroseconds / 1_000
+      if video.isEpisode { worstWait = max(worstWait, .milliseconds(milliseconds)) }
+      waits.append(milliseconds)
+      sorted.insert(milliseconds, at: sorted.firstIndex { $0 >= milliseconds } ?? sorted.count)
+      guard waits.count > Self.window else { return }
+      let oldest = waits.removeFirst()
+      if let index = sorted.firstIndex(of: oldest) { sorted.remove(at: index) }
     }
   }
 }

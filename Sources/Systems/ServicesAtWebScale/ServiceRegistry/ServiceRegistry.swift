@@ -1,16 +1,19 @@
 import Engine
 
-/// A gateway finds the instances of a service through a registry, whose list is always a little out of date.
+/// Service discovery through a registry whose list of instances is always slightly out of date.
 ///
-/// Each instance sends the registry a heartbeat. After three heartbeats' time of silence, the registry evicts
-/// it. The gateway fetches the list every `refresh`, keeps its copy if no answer comes, and asks the listed
-/// instances in turn, for ten visitors a second. With `retries 0`, it trusts the list: a classic mistake.
+/// Each instance sends heartbeats to the registry, which evicts it after three missed intervals. The gateway
+/// fetches the list every `refresh`, and keeps its cached copy if the registry doesn't respond. It spreads
+/// ten visitors per second across the listed instances, round-robin. With `retries 0` (a classic mistake), it
+/// trusts the list and never tries a second instance.
 ///
-/// If less than `threshold` percent of the instances were heard lately, the registry suspects the network and
-/// evicts nobody (self-preservation). With `preserve off`, it evicts a whole service that it cannot hear.
+/// If fewer than `threshold` percent of the instances have sent a recent heartbeat, the registry suspects the
+/// network and stops evicting (self-preservation). With `preserve off`, it evicts an entire healthy service
+/// if it's partitioned from the instances.
 ///
-/// A change of `version` begins a rolling deploy. One instance after another leaves the list, serves on for
-/// `drain`, and then boots for 2 s. If `drain` is shorter than `refresh`, the gateway may still ask it then.
+/// Changing `version` starts a rolling deploy. One at a time, each instance deregisters, keeps serving for
+/// `drain`, and then takes 2 s to boot. If `drain` is shorter than `refresh`, the gateway may still send it
+/// requests while it's booting.
 ///
 /// The intervals are a tenth of Eureka's (30 s and 90 s). Its 85% threshold is meant for hundreds of
 /// instances; with three, losing even one would cross it.
@@ -28,13 +31,16 @@ struct ServiceRegistry: System {
   static let bootTime = Duration.seconds(2)
 
   init() {}
+
   static let description = SystemDescription(
     name: "service-registry", version: 3, title: "Service discovery",
     summary: "A gateway finds three service instances through a registry that's always slightly out of date.",
     sources: ["Netflix, Eureka at a Glance, 2012", "Netflix, Eureka: Server Self Preservation Mode"],
     leftOut: "registry replication, and a separate deployment tool",
     shape: .tiers, nodes: ["gateway", "recs1", "recs2", "recs3", "registry"], strip: "pages")
+
   static let latency = Duration.milliseconds(20)
+
   static let parameters: [Parameter<ServiceRegistry>] = [
     .time(
       "heartbeat", \.heartbeat, periods,
@@ -50,8 +56,10 @@ struct ServiceRegistry: System {
       "whether evictions stop when too few instances report (Eureka's self-preservation)"),
     .count("threshold", \.threshold, 1...100, "with preserve: the percentage of instances that must report"),
   ]
+
   private static let periods = Duration.milliseconds(200)...Duration.seconds(30)
   private static let waits = Duration.zero...Duration.seconds(40)
+
   static let metrics: [Metric<ServiceRegistry>] = [
     Metric("failed", .int, "how many visitors got an error from the gateway") {
       .int($0.gateway?.outcomes.failed ?? 0)
@@ -72,6 +80,7 @@ struct ServiceRegistry: System {
       .bool($0.replicas.last?.process?.registry?.isPreserving ?? false)
     },
   ]
+
   static let series: [Series<ServiceRegistry>] = [
     Series("served", "visitors who got a page", unit: .perSecond, chart: "Visitors") {
       $0.gateway?.outcomes.servedEachSecond.series(until: $0.now) ?? []
@@ -80,56 +89,61 @@ struct ServiceRegistry: System {
       $0.gateway?.outcomes.failedEachSecond.series(until: $0.now) ?? []
     },
   ]
+
   static let invariants = [
     Invariant("the registry never evicts a whole service", monitor: EvictionMonitor()),
     Invariant("one unresponsive instance causes no errors if another is listed", monitor: RetryMonitor()),
   ]
+
   static let eventualInvariants = [
-    Invariant<Party>("the gateway lists every instance and serves pages") { parties in
-      guard let gateway = parties.first?.gateway else { return true }
-      let instances = parties.count { $0.instance != nil }
+    Invariant<Party>("the gateway lists every instance and serves pages") { servers in
+      guard let gateway = servers.first?.gateway else { return true }
+      let instances = servers.count { $0.instance != nil }
       return gateway.list.count == instances && gateway.outcomes.recent.last == true
     },
-    Invariant("all instances run the target version") { parties in
-      parties.allSatisfy { $0.instance == nil || $0.instance?.version == $0.settings.version }
+    Invariant("all instances run the target version") { servers in
+      servers.allSatisfy { $0.instance == nil || $0.instance?.version == $0.settings.version }
     },
   ]
+
   static let settling = Duration.seconds(20)
+
   var recovery: Duration {
-    let turn: Duration = drain + Self.bootTime + .seconds(1)
+    let deployPerInstance: Duration = drain + Self.bootTime + .seconds(1)
     let discovery: Duration = lease + refresh * 2 + .seconds(5)
-    return version == 1 ? discovery : discovery + turn * 3
+    return version == 1 ? discovery : discovery + deployPerInstance * 3
   }
+
   var unmetAssumption: String? {
     retries > 0 ? nil : "without a retry, every request sent to a dead instance fails"
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
-    var party = Party(settings: self)
-    var installed = 1
-    var isFirst = false
-    if case .restart(let kept) = power { installed = kept }
-    if case .first = power { isFirst = true }
+    var server = Party(settings: self)
+    let installedVersion = if case .restart(let savedVersion) = power { savedVersion } else { 1 }
+    let isFirstBoot = if case .first = power { true } else { false }
     let registry = nodes.last ?? id
     if id == registry {
-      party.registry = Registry(isWarm: isFirst)
+      server.registry = Registry(isWarm: isFirstBoot)
     } else if id == nodes.first {
-      party.gateway = Gateway(registry: registry)
+      server.gateway = Gateway(registry: registry)
     } else {
-      party.instance = Instance(registry: registry, version: installed)
+      server.instance = Instance(registry: registry, version: installedVersion)
     }
-    return party
+    return server
   }
+
   func adjust(_ node: inout Party) { node.settings = self }
 
-  /// What an instance says of itself. Only those that are up are listed.
+  /// The status that an instance reports in its heartbeats. Only instances that are `up` are listed.
   enum Status: String, Sendable { case up, draining, booting }
 
-  /// One node: the first is the gateway, the last is the registry, and the others are instances.
+  /// The gateway (the first node), the registry (the last node) or a service instance.
   struct Party: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
-      /// The number is that of the visitor.
+      /// Both carry the visitor's number.
       case request(Int), response(Int)
       case heartbeat(Status, version: Int), ack(upgrade: Bool)
       case fetch, list([NodeID])
@@ -137,6 +151,7 @@ struct ServiceRegistry: System {
       // Numbered by hand: the default would put `list` before `fetch`, and so change every chaos seed
       // that cuts one of them.
       static var kinds: [String] { ["request", "response", "heartbeat", "ack", "fetch", "list"] }
+
       var kind: Int {
         switch self {
         case .request: 0
@@ -148,6 +163,7 @@ struct ServiceRegistry: System {
         }
       }
     }
+
     enum Timer: Hashable, NamedKinds {
       case visit, timeout(Int), refresh, heartbeat, deploy, sweep
     }
@@ -157,8 +173,9 @@ struct ServiceRegistry: System {
     var instance: Instance?
     var registry: Registry?
 
-    /// The version that is installed.
+    /// The installed version, which survives a restart.
     var disk: Int { instance?.version ?? 1 }
+
     static let fields: [NodeField<Party>] = [
       NodeField("pages", .list(.percent), "on the gateway: whether its last 20 visitors got their pages") {
         $0.gateway?.outcomes.strip ?? .none
@@ -178,16 +195,19 @@ struct ServiceRegistry: System {
         "handled", .int, "on an instance: requests served since it booted"
       ) { node in node.instance.map { Value.int($0.answers) } ?? .none },
     ]
+
     var badge: Badge {
       if registry?.isPreserving == true { return Badge("PRSRV", tone: .waiting) }
       let text: String? = gateway?.badge ?? instance?.badge
       return Badge(text ?? "", tone: instance?.isServing == false ? .waiting : .plain)
     }
+
     private static func numbers(_ numbers: [Int]?) -> Value {
       numbers.map { Value.list($0.map(Value.int)) } ?? .none
     }
-    mutating func keepMeasures(of last: Party) {
-      if let last = last.gateway { gateway?.keepMeasures(of: last) }
+
+    mutating func keepMeasures(of previous: Party) {
+      if let previousGateway = previous.gateway { gateway?.keepMeasures(of: previousGateway) }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
@@ -195,6 +215,7 @@ struct ServiceRegistry: System {
       instance?.report(settings, &io)
       registry?.start(&io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .visit: gateway?.welcome(&io)
@@ -205,13 +226,16 @@ struct ServiceRegistry: System {
       case .sweep: registry?.sweep(settings, &io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .request(let number): instance?.answer(number, to: sender, &io)
       case .response(let number): gateway?.finish(number, &io)
       case .heartbeat(let status, let version): registry?.renew(sender, status, version: version, &io)
-      case .ack(let upgrade): if upgrade { instance?.upgrade(settings, &io) }
-      case .fetch: if let registry, registry.isWarm { io.send(.list(registry.list), to: sender) }
+      case .ack(let shouldUpgrade):
+        if shouldUpgrade { instance?.upgrade(settings, &io) }
+      case .fetch:
+        if let registry, registry.isWarm { io.send(.list(registry.list), to: sender) }
       case .list(let list): gateway?.learn(list, &io)
       }
     }

@@ -1,7 +1,7 @@
 import Engine
 
 extension ServiceRegistry {
-  /// Rejects an empty list from a registry whose instances all last reported that they were up.
+  /// Checks that the registry never returns an empty list while every instance last reported being up.
   struct EvictionMonitor: Monitor {
     /// The latest status of each instance that the registry has heard from since it started.
     private var reported: [NodeID: Status] = [:]
@@ -20,11 +20,11 @@ extension ServiceRegistry {
     }
   }
 
-  /// Rejects an error for a visitor after fewer than two tries, if the gateway was told of another instance.
+  /// Checks that the gateway tries a second instance, if one is listed, before it fails a request.
   struct RetryMonitor: Monitor {
     /// The latest list that the gateway received.
     private var listed: [NodeID] = []
-    /// The instances that were asked for each waiting visitor.
+    /// The instances tried so far for each waiting visitor.
     private var asked: [Int: [NodeID]] = [:]
     private var errors = 0
 
@@ -35,17 +35,18 @@ extension ServiceRegistry {
       for case (.request(let visitor), let instance) in step.sent {
         asked[visitor, default: []].append(instance)
       }
-      var tried: [NodeID] = []
+      var triedInstances: [NodeID] = []
       switch step.trigger {
       case .start:
         listed = []
         asked = [:]
       case .message(.list(let list), _): listed = list
       case .message(.response(let visitor), _): asked[visitor] = nil
-      case .timer(.timeout(let visitor)) where hasFailed: tried = asked.removeValue(forKey: visitor) ?? []
+      case .timer(.timeout(let visitor)) where hasFailed:
+        triedInstances = asked.removeValue(forKey: visitor) ?? []
       default: break
       }
-      return !hasFailed || tried.count >= 2 || listed.allSatisfy(tried.contains)
+      return !hasFailed || triedInstances.count >= 2 || listed.allSatisfy(triedInstances.contains)
     }
   }
 }

@@ -1,75 +1,92 @@
 import Engine
 
-/// The three kinds of node in `ServiceRegistry`.
+/// The three roles that a node in `ServiceRegistry` can have.
 extension ServiceRegistry {
-  /// Takes the visitors, and balances them over its own copy of the list.
+  /// Load-balances visitors across its cached copy of the instance list.
   struct Gateway: Sendable {
     private let registry: NodeID
     private(set) var list: [NodeID] = []
-    /// Who was asked for each visitor who still waits.
+    /// The instances tried so far for each waiting visitor.
     private var asked: [Int: [NodeID]] = [:]
     private var avoidedUntil: [NodeID: Instant] = [:]
     private var visitors = 0
     private(set) var outcomes = Outcomes()
+    /// The number of requests to instances that timed out.
     private(set) var missed = 0
     private static let interval = Duration.milliseconds(100)
 
     init(registry: NodeID) { self.registry = registry }
-    /// The numbers on its list, such as `13`, if there is room for them.
+
+    /// The listed instances' numbers, such as `13` for instances 1 and 3. It's empty if they might not fit.
     var badge: String {
       if list.isEmpty { return "-" }
       return list.allSatisfy { $0.index <= 5 } ? list.map { String($0.index) }.joined() : ""
     }
-    mutating func keepMeasures(of last: Gateway) {
-      outcomes = last.outcomes
-      missed = last.missed
+
+    mutating func keepMeasures(of previous: Gateway) {
+      outcomes = previous.outcomes
+      missed = previous.missed
     }
 
-    /// The first fetch comes after the first heartbeats, and before the first visitor.
+    /// Schedules the first fetch after the first heartbeats arrive, but before the first visitor.
     func start(_ io: inout Effects<Party>) {
       io.setTimer(.refresh, after: Self.interval / 2)
       io.setTimer(.visit, after: Self.interval)
     }
+
     func fetch(_ settings: ServiceRegistry, _ io: inout Effects<Party>) {
       io.send(.fetch, to: registry)
       io.setTimer(.refresh, after: settings.refresh)
     }
-    mutating func learn(_ fresh: [NodeID], _ io: inout Effects<Party>) {
-      for node in list where !fresh.contains(node) { io.note("learns that \(node) is no longer listed") }
-      list = fresh
+
+    mutating func learn(_ newList: [NodeID], _ io: inout Effects<Party>) {
+      for node in list where !newList.contains(node) { io.note("learns that \(node) is no longer listed") }
+      list = newList
     }
+
     mutating func welcome(_ io: inout Effects<Party>) {
       visitors += 1
       ask(for: visitors, after: [], &io)
       io.setTimer(.visit, after: Self.interval)
     }
-    mutating func finish(_ number: Int, _ io: inout Effects<Party>) {
-      guard asked.removeValue(forKey: number) != nil else { return }
-      io.cancel(.timeout(number))
+
+    mutating func finish(_ visitor: Int, _ io: inout Effects<Party>) {
+      guard asked.removeValue(forKey: visitor) != nil else { return }
+      io.cancel(.timeout(visitor))
       outcomes.count(isServed: true, at: io.monotonic)
     }
-    mutating func miss(_ number: Int, _ settings: ServiceRegistry, _ io: inout Effects<Party>) {
-      guard let tried = asked.removeValue(forKey: number), let silent = tried.last else { return }
+
+    mutating func miss(_ visitor: Int, _ settings: ServiceRegistry, _ io: inout Effects<Party>) {
+      guard let triedInstances = asked.removeValue(forKey: visitor), let instance = triedInstances.last else {
+        return
+      }
       missed += 1
-      avoidedUntil[silent] = io.monotonic + settings.avoid
-      if tried.count <= settings.retries { return ask(for: number, after: tried, &io) }
+      avoidedUntil[instance] = io.monotonic + settings.avoid
+      if triedInstances.count <= settings.retries {
+        ask(for: visitor, after: triedInstances, &io)
+        return
+      }
       outcomes.count(isServed: false, at: io.monotonic)
     }
-    private mutating func ask(for number: Int, after tried: [NodeID], _ io: inout Effects<Party>) {
+
+    private mutating func ask(for visitor: Int, after triedInstances: [NodeID], _ io: inout Effects<Party>) {
       let now = io.monotonic
-      let left = list.filter { !tried.contains($0) }
-      let trusted = left.filter { avoidedUntil[$0, default: .zero] <= now }
-      // An instance that was silent is still better than none.
-      let choice = trusted.isEmpty ? left : trusted
-      guard !choice.isEmpty else { return outcomes.count(isServed: false, at: now) }
-      let target = choice[number % choice.count]
-      asked[number] = tried + [target]
-      io.send(.request(number), to: target)
-      io.setTimer(.timeout(number), after: ServiceRegistry.timeout)
+      let untriedInstances = list.filter { !triedInstances.contains($0) }
+      let trustedInstances = untriedInstances.filter { avoidedUntil[$0, default: .zero] <= now }
+      // An instance that recently timed out is still better than none.
+      let candidates = trustedInstances.isEmpty ? untriedInstances : trustedInstances
+      guard !candidates.isEmpty else {
+        outcomes.count(isServed: false, at: now)
+        return
+      }
+      let target = candidates[visitor % candidates.count]
+      asked[visitor] = triedInstances + [target]
+      io.send(.request(visitor), to: target)
+      io.setTimer(.timeout(visitor), after: ServiceRegistry.timeout)
     }
   }
 
-  /// One running copy of the service.
+  /// One instance of the service.
   struct Instance: Sendable {
     private let registry: NodeID
     private(set) var version: Int
@@ -80,7 +97,9 @@ extension ServiceRegistry {
       self.registry = registry
       self.version = version
     }
+
     var isServing: Bool { status != .booting }
+
     var badge: String {
       switch status {
       case .up: "v\(version)"
@@ -93,15 +112,18 @@ extension ServiceRegistry {
       io.send(.heartbeat(status, version: version), to: registry)
       io.setTimer(.heartbeat, after: settings.heartbeat)
     }
-    mutating func answer(_ number: Int, to gateway: NodeID, _ io: inout Effects<Party>) {
+
+    mutating func answer(_ visitor: Int, to gateway: NodeID, _ io: inout Effects<Party>) {
       guard isServing else { return }
       answers += 1
-      io.send(.response(number), to: gateway)
+      io.send(.response(visitor), to: gateway)
     }
+
     mutating func upgrade(_ settings: ServiceRegistry, _ io: inout Effects<Party>) {
       if status == .up, version != settings.version { advance(settings, &io) }
     }
-    /// Takes the next step of a deploy, and tells the registry at once.
+
+    /// Moves to the next stage of a deploy, and notifies the registry immediately.
     mutating func advance(_ settings: ServiceRegistry, _ io: inout Effects<Party>) {
       switch status {
       case .up:
@@ -122,7 +144,8 @@ extension ServiceRegistry {
     }
   }
 
-  /// Keeps a lease for each instance, in memory only: the heartbeats bring all of it back.
+  /// Tracks a lease for each instance. Nothing is persisted, because heartbeats rebuild the state after a
+  /// restart.
   struct Registry: Sendable {
     private struct Lease: Sendable {
       let node: NodeID
@@ -130,43 +153,52 @@ extension ServiceRegistry {
       let version: Int
       let renewed: Instant
     }
-    /// In the order of the nodes.
+
+    /// Sorted by node.
     private var leases: [Lease] = []
     private var started = Instant.zero
     private var now = Instant.zero
-    /// After a restart it gives out no list at first, because an empty one would replace a good copy.
+    /// Whether the registry serves its list. It holds back after a restart, because an empty list would
+    /// overwrite the gateway's valid cache.
     private(set) var isWarm: Bool
     private(set) var isPreserving = false
     private static let interval = Duration.milliseconds(250)
 
     init(isWarm: Bool) { self.isWarm = isWarm }
+
     private var listed: [Lease] { leases.filter { $0.status == .up } }
     var list: [NodeID] { listed.map(\.node) }
+    /// The whole seconds since each listed instance's last heartbeat.
     var silences: [Int] { listed.map { Int((now - $0.renewed).inMicroseconds / 1_000_000) } }
 
     mutating func start(_ io: inout Effects<Party>) {
       started = io.monotonic
       io.setTimer(.sweep, after: Self.interval)
     }
+
     mutating func renew(_ node: NodeID, _ status: Status, version: Int, _ io: inout Effects<Party>) {
       now = io.monotonic
       let lease = Lease(node: node, status: status, version: version, renewed: now)
-      if let place = leases.firstIndex(where: { $0.node == node }) {
-        leases[place] = lease
+      if let index = leases.firstIndex(where: { $0.node == node }) {
+        leases[index] = lease
       } else {
         leases.insert(lease, at: leases.count { $0.node < node })
         io.note("registers \(node)")
       }
       io.send(.ack(upgrade: false), to: node)
     }
+
+    /// Updates self-preservation, evicts expired leases, and tells the next outdated instance to upgrade.
     mutating func sweep(_ settings: ServiceRegistry, _ io: inout Effects<Party>) {
       now = io.monotonic
       if now - started >= settings.lease { isWarm = true }
-      let lately: Instant = now - settings.heartbeat * 2
-      let heard = leases.count { $0.renewed > lately }
+      let cutoff: Instant = now - settings.heartbeat * 2
+      let renewalCount = leases.count { $0.renewed > cutoff }
       let wasPreserving = isPreserving
-      isPreserving = settings.preserve && heard * 100 < leases.count * settings.threshold
-      if isPreserving, !wasPreserving { io.note("suspends evictions: \(heard) of \(leases.count) renewed") }
+      isPreserving = settings.preserve && renewalCount * 100 < leases.count * settings.threshold
+      if isPreserving, !wasPreserving {
+        io.note("suspends evictions: \(renewalCount) of \(leases.count) renewed")
+      }
       if !isPreserving { evict(before: now - settings.lease, &io) }
       if isWarm, leases.allSatisfy({ $0.status == .up }),
         let next = leases.first(where: { $0.version != settings.version })
@@ -175,6 +207,7 @@ extension ServiceRegistry {
       }
       io.setTimer(.sweep, after: Self.interval)
     }
+
     private mutating func evict(before limit: Instant, _ io: inout Effects<Party>) {
       for lease in leases where lease.renewed <= limit {
         io.note("evicts \(lease.node): no heartbeat for \(now - lease.renewed)")

@@ -1,27 +1,30 @@
 import Engine
 
-/// A film site that should survive the loss of any one service, and a monkey that tests whether it does.
+/// A streaming service that should survive the loss of any one dependency, and a chaos monkey that tests it.
 ///
-/// Twenty viewers a second come to `api`. It asks `recs` for films to offer, and `recs` asks `profile`. Then
-/// `east` or `west` starts the film. Every second, `api` fetches its settings from `config`.
-/// There are three classic mistakes, none of which shows while all services run:
-/// - `fallback remote`: the popular films, which stand in for `recs`, come from `profile`.
-/// - `address cached`: `api` stays with a video server for 30 s, even if it is silent.
-/// - `stale_config expire`: `api` refuses to work with settings that are older than 6 s.
+/// Twenty viewers per second arrive at `api`. It gets recommendations from `recs`, which calls `profile`, and
+/// then starts the movie on `east` or `west`. It also refreshes its configuration from `config` every second.
+/// There are three classic mistakes, all invisible while every service is up:
 ///
-/// The monkey waits for the steady state, in which 95 % of the viewers start a film. Then it takes `target`
-/// away for `outage`. With `blast_radius 100`, it crashes the node. With less, only that percentage of the
-/// requests carries a mark that makes the target ignore them. If the steady state is lost among the viewers
-/// who take part, the hypothesis is refuted. With `abort on`, the marks then end and no experiment follows; a
-/// crash cannot be taken back. Each change of a parameter asks for a new experiment.
+/// - `fallback remote`: the list of popular movies that replaces `recs` comes from `profile`.
+/// - `address cached`: `api` sticks with a video server for 30 s, even if it's unresponsive.
+/// - `stale_config expire`: `api` refuses to use a configuration that's more than 6 s old.
+///
+/// The monkey waits for the steady state, in which at least 95% of viewers start a movie. Then it takes
+/// `target` down for `outage`. With `blast_radius 100`, it crashes the node. With a smaller value, that
+/// percentage of requests is tagged so that the target ignores them. If the affected viewers fall below the
+/// steady state, the hypothesis is refuted. With `abort on`, the monkey then stops tagging requests and runs
+/// no more experiments, but it can't undo a crash. Changing any setting schedules a new experiment.
 struct StreamingService: System, Equatable {
-  /// The services have the places of their nodes.
+  /// The service to take down. Each service's position in `allCases` is also its node index.
   enum Target: String, CaseIterable, Sendable {
     case nobody, recs, profile, config, east, west, random
   }
+
   enum Fallback: String, CaseIterable, Sendable { case remote, local }
   enum Address: String, CaseIterable, Sendable { case cached, failover }
   enum Expiry: String, CaseIterable, Sendable { case expire, keep }
+
   var target = Target.nobody
   var blast = 100
   var outage = Duration.seconds(3)
@@ -29,7 +32,8 @@ struct StreamingService: System, Equatable {
   var fallback = Fallback.local
   var address = Address.failover
   var expiry = Expiry.keep
-  /// The place of a node says what it does. Further nodes do nothing.
+
+  // A node's index determines its role. Any additional nodes are idle.
   static let api = NodeID(0)
   static let recs = NodeID(1)
   static let profile = NodeID(2)
@@ -40,6 +44,7 @@ struct StreamingService: System, Equatable {
   static let services = [recs, profile, config, east, west]
 
   init() {}
+
   static let description = SystemDescription(
     name: "streaming-service", version: 2, title: "Chaos engineering",
     summary: "Movies should start even when any one service is down. Give the monkey a target to test that.",
@@ -49,7 +54,9 @@ struct StreamingService: System, Equatable {
     ],
     leftOut: "noisy real traffic, api replicas, and Chaos Monkey's business-hours schedule",
     shape: .tiers, nodes: ["api", "recs", "profile", "config", "east", "west", "monkey"], strip: "plays")
+
   static let latency = Duration.milliseconds(8)
+
   static let parameters: [Parameter<StreamingService>] = [
     .choice("target", \.target, "which service the monkey takes down; random tries each in turn"),
     .count("blast_radius", \.blast, 5...100, "the percentage of viewers affected; 100 is a real crash"),
@@ -60,16 +67,19 @@ struct StreamingService: System, Equatable {
       "address", \.address, "whether api sticks with a video server for 30 s or drops an unresponsive one"),
     .choice("stale_config", \.expiry, "what api does when it can't refresh its settings"),
   ]
+
   private static let verdicts = ValueType.symbol(Verdict.allCases.map(\.rawValue))
+
   static let metrics: [Metric<StreamingService>] = [
     Metric("failed", .int, "how many viewers got an error instead of a movie") {
       .int($0.outcomes?.failed ?? 0)
     },
     Metric("survived", .int, "how many different services the monkey crashed without harm") { run in
-      let passed = run.experiments.filter { $0.isCrash && $0.verdict == .passed }
-      return .int(Set(passed.map(\.victim)).count)
+      let passedCrashes = run.experiments.filter { $0.isCrash && $0.verdict == .passed }
+      return .int(Set(passedCrashes.map(\.victim)).count)
     },
   ]
+
   static let tables: [Table<StreamingService>] = [
     Table(
       "experiments", "the monkey's last 50 experiments",
@@ -82,44 +92,53 @@ struct StreamingService: System, Equatable {
       ]
     ) { $0.experiments.map(\.row) }
   ]
+
   static let series: [Series<StreamingService>] = [
     Series("starts", "movies that started", unit: .perSecond, chart: "Starts") {
       $0.outcomes?.servedEachSecond.series(until: $0.now) ?? []
     }
   ]
+
   static let invariants = [
     Invariant("playback fails only if both video servers time out", monitor: PlaybackMonitor())
   ]
+
   static let progressProperties = [
     ProgressProperty<Party>("a movie starts", atLeastEvery: .seconds(1)) {
       $0.first?.front?.outcomes.served ?? 0
     }
   ]
+
   var recovery: Duration { target == .nobody ? Self.settling : Self.settling + outage }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Orders>) -> Party {
-    var party = Party(id: id, settings: self)
-    if id == Self.api { party.front = Front(nodes: nodes.count) }
-    if id == Self.monkey { party.monkey = Monkey(power) }
-    party.hasProfile = nodes.contains(Self.profile)
-    return party
+    var server = Party(id: id, settings: self)
+    if id == Self.api { server.front = Front(nodes: nodes.count) }
+    if id == Self.monkey { server.monkey = Monkey(power) }
+    server.hasProfile = nodes.contains(Self.profile)
+    return server
   }
+
   func adjust(_ node: inout Party) {
     if node.settings != self { node.monkey?.orders.isDue = true }
     node.settings = self
   }
 
-  /// One node: api, a service, or the monkey.
+  /// `api`, one of its dependencies, or the monkey.
   struct Party: Node {
     typealias Request = Never
+
     enum Message: NamedKinds {
-      /// The number is that of the viewer; for config, that of the group. `without` ignores the request.
+      /// Both carry a viewer's number, or a cache index for `config`. The node in `without` ignores the
+      /// request.
       case request(Int, without: NodeID?), response(Int)
-      /// Asks for a report, and says what to mark from now on. The number is 0 between experiments.
+      /// Requests a report, and tells `api` which fault to inject from now on. The number identifies the
+      /// experiment, and is 0 between experiments.
       case probe(Int, without: NodeID?, percent: Int)
-      /// What became of the viewers in the experiment since the last report.
+      /// The outcomes for the experiment's viewers since the previous report.
       case report(Int, started: Int, failed: Int)
     }
+
     enum Timer: Hashable, NamedKinds {
       case viewer, timeout(Int), refresh, probe
     }
@@ -132,6 +151,7 @@ struct StreamingService: System, Equatable {
     var answers = 0
 
     var disk: Orders { monkey?.orders ?? Orders() }
+
     static let fields: [NodeField<Party>] = [
       NodeField("plays", .list(.percent), "on api: whether playback started for its last 20 viewers") {
         $0.front?.outcomes.strip ?? .none
@@ -149,20 +169,24 @@ struct StreamingService: System, Equatable {
         "result", verdicts, "on the monkey: whether the hypothesis held in that experiment"
       ) { node in node.lastExperiment.map { Value.text($0.verdict.rawValue) } ?? .none },
     ]
+
     var badge: Badge {
       let isBad = front?.outcomes.recent.last == false || lastExperiment?.verdict == .refuted
       return Badge(tone: isBad ? .bad : .plain)
     }
+
     private var lastExperiment: Experiment? { monkey?.experiments.last }
-    mutating func keepMeasures(of last: Party) {
-      if let last = last.front { front?.keepMeasures(of: last) }
-      if let last = last.monkey { monkey?.keepMeasures(of: last) }
+
+    mutating func keepMeasures(of previous: Party) {
+      if let previousAPI = previous.front { front?.keepMeasures(of: previousAPI) }
+      if let previousMonkey = previous.monkey { monkey?.keepMeasures(of: previousMonkey) }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
       front?.start(&io)
       monkey?.start(settings, &io)
     }
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .viewer: front?.welcome(settings, &io)
@@ -171,6 +195,7 @@ struct StreamingService: System, Equatable {
       case .probe: monkey?.tick(&io)
       }
     }
+
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .request(_, let victim) where victim == id: break
@@ -194,6 +219,7 @@ struct StreamingService: System, Equatable {
 
 extension Simulation<StreamingService> {
   fileprivate var outcomes: Outcomes? { process(lastAt: StreamingService.api)?.front?.outcomes }
+
   fileprivate var experiments: [StreamingService.Experiment] {
     process(lastAt: StreamingService.monkey)?.monkey?.experiments ?? []
   }

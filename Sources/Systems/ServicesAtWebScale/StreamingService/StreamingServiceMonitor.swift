@@ -1,10 +1,10 @@
 import Engine
 
 extension StreamingService {
-  /// Rejects an error for a viewer unless `api` asked every video server, and timed out on the last one.
+  /// Checks that `api` fails a viewer only after trying every video server and timing out on the last one.
   struct PlaybackMonitor: Monitor {
     private static let videoServers = [east, west]
-    /// The video servers that were asked for each waiting viewer, in order.
+    /// The video servers tried so far for each waiting viewer, in order.
     private var asked: [Int: [NodeID]] = [:]
     private var errors = 0
 
@@ -15,16 +15,18 @@ extension StreamingService {
       for case (.request(let viewer, _), let server) in step.sent where Self.videoServers.contains(server) {
         asked[viewer, default: []].append(server)
       }
-      var silent: [NodeID] = []
+      var triedServers: [NodeID] = []
       switch step.trigger {
       case .start: asked = [:]
       case .message(.response(let viewer), let server) where asked[viewer]?.last == server:
         asked[viewer] = nil
-      case .timer(.timeout(let viewer)) where hasFailed: silent = asked.removeValue(forKey: viewer) ?? []
+      case .timer(.timeout(let viewer)) where hasFailed:
+        triedServers = asked.removeValue(forKey: viewer) ?? []
       default: break
       }
-      // A scenario can leave out a video server, and then nobody can ask it.
-      return !hasFailed || Self.videoServers.allSatisfy { silent.contains($0) || $0.index >= step.nodeCount }
+      // A video server that the scenario leaves out can't be tried.
+      return !hasFailed
+        || Self.videoServers.allSatisfy { triedServers.contains($0) || $0.index >= step.nodeCount }
     }
   }
 }

@@ -1,0 +1,146 @@
+import Engine
+
+/// Bigtable's tablet servers, which keep no local state, so any of them can take over another's rows.
+///
+/// A table is split into row ranges called tablets. A tablet server appends each write to the tablet's commit
+/// log in GFS, then applies it to its memtable. It may serve only while it holds its Chubby lock, which it
+/// has to keep renewing. When a server loses its lock, the master reassigns its tablets, and the new owners
+/// replay the logs. Each reassignment increments the tablet's fencing token, and GFS rejects writes that
+/// carry an older one.
+///
+/// A server that was paused may have lost its lock without noticing, so it checks its lease before it handles
+/// any event. With `check off` (the classic bug), it skips that check and serves stale reads from its
+/// memtable.
+///
+/// Locks and reassignment follow §5.2 of the Bigtable paper, the commit log follows §5.3 and §6, and fencing
+/// tokens follow §2.4 of the Chubby paper. Clients don't locate tablets themselves: a server that gets a
+/// request for a row it doesn't own asks the master for the owner and forwards the request.
+struct Bigtable: System {
+  var check = true
+  var lease = Duration.seconds(2)
+  var replay = Duration.milliseconds(500)
+
+  static let tablets = ["a-d", "e-h", "i-l", "m-p", "q-t", "u-z"]
+  static let servers = [NodeID(0), NodeID(1), NodeID(2)]
+  static let master = NodeID(3)
+  static let chubby = NodeID(4)
+  static let gfs = NodeID(5)
+
+  /// Returns the index of the tablet that holds `key`, based on its first letter.
+  static func tablet(of key: String) -> Int {
+    let letter = Int(key.lowercased().utf8.first ?? 0) - Int(UInt8(ascii: "a"))
+    return min(max(0, letter / 4), tablets.count - 1)
+  }
+
+  init() {}
+
+  static let description = SystemDescription(
+    name: "bigtable", version: 3, title: "Bigtable",
+    summary:
+      "Three tablet servers split a table. Their logs are in a shared file system, so any can take over.",
+    sources: [
+      "Chang et al., Bigtable: A Distributed Storage System for Structured Data, OSDI 2006",
+      "Burrows, The Chubby Lock Service for Loosely-Coupled Distributed Systems, OSDI 2006",
+    ],
+    leftOut: "replication of GFS, Chubby and the master, and tablet splits",
+    shape: .tiers, nodes: ["t1", "t2", "t3", "master", "chubby", "gfs"],
+    clients: [Client(name: "west", near: "t1"), Client(name: "east", near: "t2")],
+    examples: ["write ana 20", "read ana", "write tom 5"])
+
+  /// Leases assume that all clocks run at about the same rate.
+  static let survives = FaultKind.usual.filter { $0 != .clock }
+
+  static let parameters: [Parameter<Bigtable>] = [
+    .flag("check", \.check, "whether a server checks that it still holds its lock before acting"),
+    .time(
+      "lease", \.lease, .milliseconds(500)...(.seconds(60)),
+      "how long a server's lock lasts without renewal"),
+    .time("replay", \.replay, .milliseconds(1)...(.seconds(60)), "how long it takes to replay a log"),
+  ]
+
+  static let invariants = [
+    Invariant<Server>("every write in a memtable is also in the commit log") { nodes in
+      let logs = nodes.filter { $0.id == gfs }.flatMap(\.disk.logs)
+      return logs.isEmpty
+        || nodes.allSatisfy { node in
+          node.serving.allSatisfy { logs[$0.place].entries.starts(with: $0.entries) }
+        }
+    }
+  ]
+
+  static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads, .linearizable]
+
+  static let eventualInvariants = [
+    Invariant<Server>("each tablet has one server") { nodes in
+      nodes.flatMap { $0.serving.map(\.place) }.sorted() == Array(tablets.indices)
+    }
+  ]
+
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
+    switch power {
+    case .first: Server(id: id, settings: self, disk: Server.Disk(), isFirst: true)
+    case .restart(let disk): Server(id: id, settings: self, disk: disk)
+    case .wiped: Server(id: id, settings: self, disk: Server.Disk())
+    }
+  }
+
+  func adjust(_ node: inout Server) { node.settings = self }
+
+  func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
+    .numbers(replicas.logs.flatMap(\.entries).compactMap(\.call))
+  }
+}
+
+// MARK: - Metrics and tables
+
+extension [Replica<Bigtable.Server>] {
+  fileprivate func disk(of node: NodeID) -> Bigtable.Server.Disk {
+    self[node.index].process?.disk ?? self[node.index].disk ?? Bigtable.Server.Disk()
+  }
+
+  fileprivate var logs: [Bigtable.Log] { disk(of: Bigtable.gfs).logs }
+}
+
+extension Bigtable {
+  static let metrics: [Metric<Bigtable>] = [
+    Metric("late_writes", .int, "writes that arrived after another server had opened the log") { run in
+      .int(run.replicas.disk(of: gfs).refused)
+    }
+  ]
+
+  static let tables: [Table<Bigtable>] = [
+    Table(
+      "tablets", "every tablet, its log, and who serves it",
+      [
+        FieldSchema("rows", .text, "its row range, by first letter"),
+        FieldSchema("server", .node, "the server the master assigned it to"),
+        FieldSchema("state", .symbol(["served", "loading", "offline"]), "whether its server is serving it"),
+        FieldSchema("log", .text, "the writes in its log, oldest first"),
+        FieldSchema("memtable", .text, "the writes in its server's memtable"),
+        FieldSchema("stale_owner", .node, "another server that thinks it owns the tablet"),
+        FieldSchema("moves", .int, "how many times it has been reassigned"),
+      ]
+    ) { run in
+      let replicas = run.replicas
+      let logs = replicas.logs
+      return replicas.disk(of: master).owners.enumerated().map { tabletIndex, owner in
+        let process = replicas[owner.server.index].process
+        let tablet = process?.serving.first { $0.place == tabletIndex && $0.token == owner.token }
+        let state = if tablet != nil { "served" } else if process == nil { "offline" } else { "loading" }
+        let staleOwner = servers.first { server in
+          let tablets = replicas[server.index].process?.serving ?? []
+          return server != owner.server && tablets.contains { $0.place == tabletIndex }
+        }
+        return [
+          .text(tablets[tabletIndex]), .node(owner.server), .text(state),
+          .text(text(logs[tabletIndex].entries)), .text(text(tablet?.entries ?? [])),
+          staleOwner.map(Value.node) ?? .none, .int(owner.token - 1),
+        ]
+      }
+    }
+  ]
+
+  private static func text(_ entries: [Entry]) -> String {
+    entries.isEmpty ? "-" : entries.map(\.text).joined(separator: " ")
+  }
+}

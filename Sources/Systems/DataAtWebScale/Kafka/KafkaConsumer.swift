@@ -1,0 +1,98 @@
+import Engine
+
+extension Kafka {
+  /// A member of the consumer group. In each of its partitions, it processes one record at a time: it fetches
+  /// the record, then posts it to the bank and commits its offset in the order that the commit mode requires.
+  struct Consumer: Sendable {
+    /// A request that the consumer makes for each record.
+    enum Step: Sendable { case fetch, post, commit }
+
+    /// The consumer's position in one partition.
+    private struct Cursor: Sendable {
+      var offset: Int
+      var step = Step.fetch
+      var record: Record?
+      /// Whether a heartbeat has passed since the step started.
+      var isStalled = false
+    }
+
+    /// Indexed by partition; nil for partitions that aren't assigned to this consumer.
+    private var cursors: [Cursor?] = Array(repeating: nil, count: partitions)
+
+    var assignedPartitions: [Int] { cursors.indices.filter { cursors[$0] != nil } }
+
+    /// Adopts the assignment in `cluster`, starting each new partition at the group's committed offset.
+    mutating func rebalance(in cluster: Cluster, previousGeneration: Int, _ io: inout Effects<Server>) {
+      let assignment = cluster.partitions(of: io.id)
+      // Another consumer may have owned any of the partitions during a generation that this one missed.
+      let hasMissedGeneration = cluster.generation > previousGeneration + 1
+      for partition in cursors.indices {
+        if !assignment.contains(partition) {
+          cursors[partition] = nil
+        } else if cursors[partition] == nil || hasMissedGeneration {
+          cursors[partition] = Cursor(offset: cluster.offsets[partition])
+        }
+        if cursors[partition]?.step == .fetch { sendRequest(for: partition, in: cluster, &io) }
+      }
+    }
+
+    /// Starts processing a fetched record, if it's the one that the consumer is waiting for.
+    mutating func process(
+      _ record: Record, at offset: Int, of partition: Int, in cluster: Cluster, mode: Commit,
+      _ io: inout Effects<Server>
+    ) {
+      guard let cursor = cursors[partition], cursor.step == .fetch, cursor.offset == offset else { return }
+      cursors[partition] = Cursor(offset: offset, step: mode == .before ? .commit : .post, record: record)
+      sendRequest(for: partition, in: cluster, &io)
+    }
+
+    /// Moves on to the next step, now that the bank or the controller has confirmed `step`.
+    mutating func complete(
+      _ step: Step, of partition: Int, nextOffset: Int, in cluster: Cluster, mode: Commit,
+      _ io: inout Effects<Server>
+    ) {
+      guard let cursor = cursors[partition], cursor.step == step else { return }
+      // When the bank stores the offset, it's the authority on where to resume.
+      guard nextOffset == cursor.offset + 1 || mode == .together else { return }
+      let nextStep: Step =
+        switch (mode, step) {
+        case (.before, .commit): .post
+        case (.after, .post): .commit
+        default: .fetch
+        }
+      let offset = nextStep == .fetch ? nextOffset : cursor.offset
+      cursors[partition] = Cursor(offset: offset, step: nextStep, record: cursor.record)
+      sendRequest(for: partition, in: cluster, &io)
+    }
+
+    /// Retries the current step if it has had no response since the previous heartbeat.
+    mutating func retryIfStalled(
+      _ partition: Int, in cluster: Cluster, mode: Commit, _ io: inout Effects<Server>
+    ) {
+      guard let cursor = cursors[partition] else { return }
+      cursors[partition]?.isStalled = true
+      guard cursor.isStalled else { return }
+      if mode == .before, cursor.step == .post {
+        // Committing first means at-most-once delivery, so move on instead of posting again.
+        complete(.post, of: partition, nextOffset: cursor.offset + 1, in: cluster, mode: mode, &io)
+      } else {
+        sendRequest(for: partition, in: cluster, &io)
+      }
+    }
+
+    /// Sends the request for the partition's current step.
+    private func sendRequest(for partition: Int, in cluster: Cluster, _ io: inout Effects<Server>) {
+      guard let cursor = cursors[partition] else { return }
+      switch (cursor.step, cursor.record) {
+      case (.post, let record?):
+        io.send(.post(Line(record: record, partition: partition, index: cursor.offset)), to: bank)
+      case (.commit, _): io.send(.commit(partition: partition, offset: cursor.offset + 1), to: controller)
+      default:
+        guard let leader = cluster.partitions[partition].leader else { return }
+        io.send(
+          .fetch(partition: partition, from: cursor.offset, after: 0, watermark: 0, epoch: 0, brokerEpoch: 0),
+          to: leader)
+      }
+    }
+  }
+}
