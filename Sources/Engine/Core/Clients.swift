@@ -1,8 +1,8 @@
-/// The operations of clients: their requests, attempts, timeouts and replies.
+/// Client operations: requests, timeouts, retries and replies.
 extension Core {
-  /// Begins an operation: a client sends a request, or a node gets one that was given at the node itself.
+  /// Starts an operation. A client sends the request over the network, while a node serves it locally.
   ///
-  /// - Parameter request: the request that the system parsed from the words.
+  /// `request` is the system's parsed form of `words`.
   mutating func call(_ id: NodeID, _ words: [Word], _ request: some ClientRequest) {
     let number = operations.count
     begin(
@@ -21,38 +21,40 @@ extension Core {
     }
   }
 
-  /// Sends the request of an operation to its current node, and schedules the timeout of this attempt.
+  /// Sends an operation's request to its current target node, and schedules the attempt's timeout.
   private mutating func attempt(_ number: Int) {
     let operation = operations[number]
-    let index = operation.client.index
+    let endpoint = operation.client.index
     guard let client = setup.roster.client(operation.client) else { return }
-    let slot = index - nodeCount
-    let delay = clocks[index].trueDelay(of: client.timeout.inMicroseconds)
-    let order = schedule(.giveUp, index: number, at: now.microseconds + delay)
-    guard let call = clients[slot].calls.firstIndex(where: { $0.operation == number }) else { return }
-    clients[slot].calls[call].order = order
+    let slot = endpoint - nodeCount
+    let delay = clocks[endpoint].trueDelay(of: client.timeout.inMicroseconds)
+    let sequence = schedule(.giveUp, index: number, at: now.microseconds + delay)
+    guard let callIndex = clients[slot].calls.firstIndex(where: { $0.operation == number }) else { return }
+    clients[slot].calls[callIndex].order = sequence
     let kind = messageKindCount + (schema.requests.firstIndex { $0.kind == operation.kind } ?? 0)
     send(
-      .request(clients[slot].calls[call].words, CallID(number: number, attempt: operation.attempts)),
-      kind: kind, from: index, to: operation.node.index)
+      .request(clients[slot].calls[callIndex].words, CallID(number: number, attempt: operation.attempts)),
+      kind: kind, from: endpoint, to: operation.node.index)
   }
 
-  /// The node that a client asks in an attempt, counted from 1: first the node that it is near, then the next
-  /// nodes in the order of their ids.
+  /// Returns the node that a client contacts on the given attempt, counting from 1.
+  ///
+  /// A client starts with its nearest node, then tries the others round-robin in ID order.
   func node(asked attempt: Int, by client: NodeID) -> NodeID {
     let first = setup.roster.client(client).flatMap { setup.roster.id(named: $0.near) } ?? client
     return NodeID((first.index + attempt - 1) % nodeCount)
   }
 
-  /// The open call of an operation; nil if no client waits for its reply.
+  /// Returns the call for an operation, or nil if no client is waiting for its reply.
   func clientCall(_ operation: Int) -> ClientSlot.Call? {
     let index = operations[operation].client.index - nodeCount
     guard index >= 0 else { return nil }
     return clients[index].calls.first { $0.operation == operation }
   }
 
-  /// Handles the timeout of an attempt. The client asks the next node, or the operation ends if it was the
-  /// last attempt. A frozen client handles the timeout when it thaws.
+  /// Retries a timed-out operation at the next node, or ends it if the client has no attempts left.
+  ///
+  /// A frozen client handles the timeout when it thaws.
   mutating func giveUp(_ number: Int) {
     let id = operations[number].client
     let slot = id.index - nodeCount
@@ -62,19 +64,19 @@ extension Core {
     }
     stamps.tick(id.index)
     guard let client = setup.roster.client(id), operations[number].attempts < client.tries else {
-      return end(number, .timeout, nil)
+      end(number, .timeout, nil)
+      return
     }
-    let tries = operations[number].attempts
+    let attempts = operations[number].attempts
     record(
-      .retry, detail: UInt8(truncatingIfNeeded: tries), content: UInt32(number),
+      .retry, detail: UInt8(truncatingIfNeeded: attempts), content: UInt32(number),
       lamport: stamps.lamport[id.index])
-    operations[number].attempts = tries + 1
-    operations[number].node = node(asked: tries + 1, by: id)
+    operations[number].attempts = attempts + 1
+    operations[number].node = node(asked: attempts + 1, by: id)
     attempt(number)
   }
 
-  /// Carries out the reply of a node: sends it to the client, or ends the operation if the request was given
-  /// at the node itself.
+  /// Sends a node's reply to the client. If the request was issued at a node, completes it immediately.
   mutating func send(_ reply: Reply, to call: CallID, from index: Int) {
     guard operations.indices.contains(call.number) else { return }
     let client = operations[call.number].client
@@ -85,7 +87,7 @@ extension Core {
     }
   }
 
-  /// Ends an operation when a reply reaches its client. A reply has no effect if the operation is over.
+  /// Completes an operation when a reply reaches its client. Late and duplicate replies are ignored.
   mutating func close(_ call: CallID, with reply: Reply) {
     guard clientCall(call.number) != nil else { return }
     end(call.number, with: reply)

@@ -1,81 +1,83 @@
-/// Messages that wait on their way: held by a command, or at the sending end of a clogged link.
+/// Stalled messages: those held by a command, and those queued at the sending end of a clogged link.
 extension Core {
-  /// Makes a message wait at the sending end of its clogged link. Its queue entry becomes obsolete.
-  mutating func holdAtClog(_ index: Int) {
-    flights[index].state = .clogged
-    flights[index].hasLeft = false
-    flights[index].due -= now.microseconds
-    flights[index].order = 0
-    holds.append(Hold(message: flights[index].message, since: now.microseconds, before: 0))
+  /// Stalls a message at the sending end of a clogged link, invalidating its scheduled arrival.
+  mutating func holdAtClog(_ slot: Int) {
+    flights[slot].state = .clogged
+    flights[slot].hasLeft = false
+    flights[slot].due -= now.microseconds
+    flights[slot].order = 0
+    holds.append(Hold(message: flights[slot].message, since: now.microseconds, before: 0))
   }
 
-  mutating func hold(_ index: Int) {
-    let isClogged = flights[index].state == .clogged
-    let isReady = flights[index].state == .ready
-    flights[index].state = .held
-    flights[index].isHandedOver = false
-    if isClogged { return }
-    if !isReady { flights[index].due -= now.microseconds }
-    flights[index].order = 0
-    let message = flights[index].message
-    if let hold = holds.firstIndex(where: { $0.message == message }) {
-      holds[hold].since = now.microseconds
+  /// Stalls a message wherever it is, until a command releases it.
+  mutating func hold(_ slot: Int) {
+    let wasClogged = flights[slot].state == .clogged
+    let wasAwaitingDelivery = flights[slot].state == .ready
+    flights[slot].state = .held
+    flights[slot].isHandedOver = false
+    if wasClogged { return }
+    if !wasAwaitingDelivery { flights[slot].due -= now.microseconds }
+    flights[slot].order = 0
+    let message = flights[slot].message
+    if let holdIndex = holds.firstIndex(where: { $0.message == message }) {
+      holds[holdIndex].since = now.microseconds
     } else {
       holds.append(Hold(message: message, since: now.microseconds, before: 0))
     }
   }
 
-  /// Sends a held or clogged message on its way again, with the delay that it had left. It arrives at
-  /// `earliest` or later. If it has not left its sender and its link is clogged, it waits there.
-  mutating func proceed(_ index: Int, notBefore earliest: Int64 = 0) {
-    let flight = flights[index]
-    if !flight.hasLeft, network.link(from: Int(flight.from), to: Int(flight.to)).isClogged {
-      flights[index].state = .clogged
+  /// Resumes a held or clogged message with its remaining delay, to arrive no sooner than `earliest`.
+  ///
+  /// If the message hasn't left its sender and the link is clogged, it keeps waiting there.
+  mutating func proceed(_ slot: Int, notBefore earliest: Int64 = 0) {
+    let message = flights[slot]
+    if !message.hasLeft, network.link(from: Int(message.from), to: Int(message.to)).isClogged {
+      flights[slot].state = .clogged
       return
     }
-    let due = max(earliest, now.microseconds + flight.due)
-    flights[index].state = .flying
-    flights[index].hasLeft = true
-    flights[index].due = due
-    flights[index].order = schedule(.arrive, index: index, at: due)
-    guard let hold = holds.firstIndex(where: { $0.message == flight.message }) else { return }
-    holds[hold].before += now.microseconds - holds[hold].since
+    let due = max(earliest, now.microseconds + message.due)
+    flights[slot].state = .flying
+    flights[slot].hasLeft = true
+    flights[slot].due = due
+    flights[slot].order = schedule(.arrive, index: slot, at: due)
+    guard let holdIndex = holds.firstIndex(where: { $0.message == message.message }) else { return }
+    holds[holdIndex].before += now.microseconds - holds[holdIndex].since
   }
 
-  mutating func clog(_ set: LinkSet, for time: Duration) {
-    let until = now.microseconds + time.inMicroseconds
+  mutating func clog(_ links: LinkSet, for duration: Duration) {
+    let until = now.microseconds + duration.inMicroseconds
     network.clog(
-      network.pairs(of: set).map { pair in
+      network.pairs(of: links).map { pair in
         Clog(pair: pair, until: until, order: schedule(.unclog, index: pair, at: until))
       })
   }
 
-  /// Ends the clog of a directed pair. The messages that waited there arrive in the order of their sending.
+  /// Unclogs a directed link. The messages that were stuck on it arrive in the order they were sent.
   mutating func unclog(_ pair: Int) {
     network.unclog(pair)
-    let ends = network.ends(of: pair)
-    var waiting: [Int] = []
-    var moving: Set<UInt32> = []
-    for index in flights.indices where flights[index].state != .free {
-      let flight = flights[index]
-      moving.insert(flight.message)
-      if flight.state == .clogged, Int(flight.from) == ends.from, Int(flight.to) == ends.to {
-        waiting.append(index)
+    let link = network.ends(of: pair)
+    var cloggedSlots: [Int] = []
+    var liveMessages: Set<UInt32> = []
+    for slot in flights.indices where flights[slot].state != .free {
+      let message = flights[slot]
+      liveMessages.insert(message.message)
+      if message.state == .clogged, Int(message.from) == link.from, Int(message.to) == link.to {
+        cloggedSlots.append(slot)
       }
     }
-    // A hold is only needed while its message is under way.
-    holds.removeAll { !moving.contains($0.message) }
-    var last: Int64 = 0
-    for index in waiting.sorted(by: { flights[$0].message < flights[$1].message }) {
-      proceed(index, notBefore: last)
-      last = flights[index].due
+    // Forget the holds of messages that are no longer in flight.
+    holds.removeAll { !liveMessages.contains($0.message) }
+    var previousArrival: Int64 = 0
+    for slot in cloggedSlots.sorted(by: { flights[$0].message < flights[$1].message }) {
+      proceed(slot, notBefore: previousArrival)
+      previousArrival = flights[slot].due
     }
   }
 
-  /// Ends every partition, cut and clog, and gives all links their values of the scenario again.
+  /// Removes all partitions, cuts and clogs, and resets every link to the scenario's settings.
   mutating func heal() {
-    let clogged = network.clogs.map(\.pair)
+    let cloggedPairs = network.clogs.map(\.pair)
     network.heal()
-    for pair in clogged { unclog(pair) }
+    for pair in cloggedPairs { unclog(pair) }
   }
 }

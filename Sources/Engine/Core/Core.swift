@@ -1,79 +1,82 @@
-/// The part of a simulation that does not depend on its system: time and the event queue, the network and its
-/// faults, the state of the nodes, the clocks, the clients and their operations, and the trace.
+/// The system-independent part of a simulation: the event queue, network, faults, clocks, clients and trace.
 ///
-/// It is compiled only once, not for each system. When a node has something to handle, the core returns a
-/// `HandlerCall`. `Simulation` then runs the node's handler, and gives the effects of the handler back to the
-/// core. A copy is a snapshot.
+/// Unlike `Simulation`, it isn't generic, so it's compiled only once. It never calls a node directly.
+/// Instead, `advance` returns a `HandlerCall`, and `Simulation` runs the handler and passes its effects back.
+///
+/// Nodes and clients are both *endpoints*, identified by `NodeID.index`, with the nodes first. Times that are
+/// stored as integers are in microseconds. `Core` is a value, so any copy is a snapshot.
 struct Core: Sendable {
   let setup: Setup
   let schema: Schema
   let nodeCount: Int
   let endpointCount: Int
-  /// All kinds of message: those that nodes send, one for each kind of request, and `reply`.
+  /// The name of every kind of message: those between nodes, then the kinds of request, then `reply`.
   let kinds: [String]
+  /// How many of `kinds` are messages between nodes.
   let messageKindCount: Int
-  /// The number of kinds that can be sent. Requests and replies are only sent if there are clients.
+  /// How many of `kinds` can occur in this run. Requests and replies only count if there are clients.
   let sentKinds: Int
 
   var now = Instant.zero
   var eventCount = 0
+  /// How many events have happened at the current instant.
   var eventsAtNow = 0
   var queue = EventQueue()
   var memory: MemoryUse
-  /// The last order number that was given out. Order numbers decide which event of an instant comes first.
+  /// The last sequence number assigned. Sequence numbers break ties between events at the same instant.
   var order: UInt64 = 0
 
   var nodes: UniqueBuffer<NodeSlot>
   var clients: [ClientSlot]
-  /// For each endpoint, the last context that it was given for each key.
+  /// For each endpoint, the latest `ClientContext` that it has received for each key.
   var contexts: [[String: [Word]]]
   var clocks: LocalClocks
   var stamps: LogicalClocks
-  /// Work that belongs to the current event and is not done yet. The next item is the last element.
+  /// A stack of work that must be done before the current event is complete.
   var pendingWork: [WorkItem] = []
-  /// Whether the current handler was called from the waiting events of its node, so that the node has to
-  /// begin with the next one afterwards.
+  /// Whether the running handler's input came from the node's backlog, so the next one should follow it.
   var isServing = false
-  /// How long the last delivered message had waited because its node was frozen, in microseconds.
+  /// How long the last delivered message waited for its receiver to thaw, in microseconds.
   var waited: Int64 = 0
-  /// The node that handled the last event; -1 if no node did.
+  /// The node that handled the latest event, or -1 if none did.
   var actor: Int32 = -1
 
   var network: Network
-  /// The number of messages of each kind that were sent on each link, at the index
-  /// `(from * endpointCount + to) * sentKinds + kind`.
+  /// The number of messages sent per link and kind, indexed by
+  /// `(from * endpointCount + to) * sendableKindCount + kind`.
   var sentCounts: Counters
+  /// A pool of slots for the messages in flight.
   var flights = UniqueBuffer<InFlightMessage>(capacity: 16)
-  /// The first free slot of `flights`; `UInt32.max` if there is none. The `message` of a free slot is the
-  /// next free slot.
+  /// The head of the free list in `inFlight`, or `UInt32.max` if it's empty. Free slots are linked through
+  /// their `traceIndex`.
   var freeFlight = UInt32.max
-  /// How long messages under way were held or clogged.
+  /// How long messages in flight have been held or clogged.
   var holds: [Hold] = []
-  /// Faults for messages that are not sent yet.
+  /// Faults aimed at messages that haven't been sent yet.
   var deferredFaults: [DeferredFault] = []
-  /// The number of copies of each message that was duplicated.
+  /// How many times each duplicated message has been copied.
   var copies: [SentMessage.Name: UInt16] = [:]
 
   var trace = Trace()
   var operations = ChunkedArray<Operation>()
   var index = OperationIndex()
-  /// For each invariant of the system, whether it was violated.
+  /// Whether each of the system's invariants has ever been violated.
   var broken: [Bool]
 
-  /// Whether messages wait at their receiver's end until a command delivers them.
+  /// Whether scheduling is manual, so that messages are only delivered by command.
   var isManual = false
-  /// For each delivery by a command, how many messages had been sent before it.
+  /// For each manual delivery, the number of messages that had been sent by then.
   var deliveries: [UInt32] = []
-  /// The service time: how long a node takes for each event, in microseconds.
+  /// How long a node takes to handle one event, in microseconds.
   var service: Int64 = 0
-  /// Whether receivers detect damaged messages and drop them.
+  /// Whether receivers detect corrupted messages and drop them.
   var detectsCorruption = false
 
   /// Never read. Storing an existential makes the compiler pass the core by address, instead of copying all
   /// 1.9 KB of it for each nonmutating call. Without it, benchmarks W1 to W4 run at half the speed.
   private let forcesPassingByAddress: any Sendable = ()
 
-  /// - Parameter latency: the delay of the links between nodes until a command changes it.
+  /// Creates a core with every node scheduled to start. `latency` is the initial delay between nodes.
   init(setup: Setup, schema: Schema, latency: Duration) {
     self.setup = setup
     self.schema = schema
@@ -96,7 +99,7 @@ struct Core: Sendable {
     for node in 0..<nodeCount { schedule(.start, index: node, at: 0) }
   }
 
-  /// Begins or ends a batch of writes to every `UniqueBuffer` that events change.
+  /// Starts or ends a batch of writes to every `UniqueBuffer` that events modify.
   @inline(never)
   mutating func setExclusive(_ isExclusive: Bool) {
     queue.setExclusive(isExclusive)
@@ -112,30 +115,34 @@ struct Core: Sendable {
   }
 }
 
-/// One thing that a node has to handle. The core returns it, and `Simulation` calls the node's handler.
+/// The core's instruction to `Simulation`, usually to run one of a node's handlers.
 struct HandlerCall: Sendable {
   enum Event: UInt8, Sendable {
+    /// The event didn't trigger a handler.
     case none
-    /// The node is created anew from its disk. `start` follows in the same event.
+    /// Recreate the node from its disk. `start` follows as part of the same event.
     case boot
     case start
-    /// `content` is the index of the message in `Simulation.messages`.
+    /// `content` is an index into `Simulation.messages`.
     case receive
-    /// `content` is the index of the timer among the timers of the node.
+    /// `content` is an index into the node's timers.
     case wake
-    /// `content` is the index of the request in `Trace.calls`.
+    /// `content` is an index into `Trace.clientMessages`.
     case serve
-    /// `content` is the index of the damaged message in `Trace.messages`.
+    /// `content` is the index of the corrupted message in `Trace.messages`.
     case receiveCorrupt
-    /// For no node: the size of the run has to be measured.
+    /// Measure the run's memory use. No node is involved.
     case measure
-    /// For no node: all events that were asked for have happened.
+    /// The time limit or event limit has been reached. No node is involved.
     case end
   }
+
   let event: Event
-  /// The index of the node, and of the endpoint that sent the message; -1 if there is none.
+  /// The node whose handler should run, or -1 if there is none.
   let node: Int
+  /// The endpoint that sent the message, or -1 if there is none.
   let sender: Int
+  /// Identifies the handler's input. Its meaning depends on `event`.
   let content: Int
 
   @inline(__always)
@@ -145,12 +152,16 @@ struct HandlerCall: Sendable {
     self.sender = sender
     self.content = content
   }
+
   static let none = HandlerCall(.none)
 }
 
-/// Work that has to be done before the current event is over.
+/// A step that must be taken before the current event is complete.
 enum WorkItem: Sendable {
+  /// Start the node with this index.
   case start(Int)
+  /// Pass an input to the node with this index.
   case take(NodeSlot.Waiting, by: Int)
+  /// Handle an input that arrived while its client was frozen.
   case takeByClient(ClientSlot.Waiting)
 }

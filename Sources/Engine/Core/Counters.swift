@@ -1,10 +1,10 @@
-/// A fixed number of counters that take one byte each, as long as all of them are small.
+/// A fixed-size array of counters that use one byte each until any of them exceeds 255.
 ///
-/// A thousand nodes have a million links, and few messages go over each. In bytes, their counts fit into the
-/// cache of a processor, and a snapshot copies 1 MB instead of 4 MB. W2 runs about a quarter faster.
+/// A thousand nodes have a million links, each carrying few messages. At one byte per link, the counts fit in
+/// the CPU cache and a snapshot copies 1 MB instead of 4 MB, which makes benchmark W2 about 25% faster.
 struct Counters: Sendable {
   private var small: UniqueBuffer<UInt8>
-  /// What each counter has beyond 255. It is empty until the first one needs it.
+  /// The amount by which each counter exceeds 255. Empty until the first counter overflows.
   private var excess = UniqueBuffer<UInt32>(capacity: 0)
 
   init(count: Int) { small = UniqueBuffer(repeating: 0, count: count) }
@@ -13,7 +13,7 @@ struct Counters: Sendable {
 
   subscript(index: Int) -> Int { Int(small[index]) + (excess.isEmpty ? 0 : Int(excess[index])) }
 
-  /// Adds one to a counter, and returns its new value.
+  /// Increments a counter and returns its new value.
   @inline(__always)
   mutating func increment(_ index: Int) -> UInt32 {
     if small[index] < .max {
@@ -24,6 +24,7 @@ struct Counters: Sendable {
     excess[index] &+= 1
     return UInt32(UInt8.max) &+ excess[index]
   }
+
   @inline(never)
   private mutating func widen() { excess = UniqueBuffer(repeating: 0, count: small.count) }
 

@@ -1,5 +1,5 @@
-/// A 64-bit hash of a sequence of numbers and texts. Unlike `Hasher`, it gives the same result in every
-/// process and build.
+/// A 64-bit hash of a sequence of numbers and strings. Unlike `Hasher`, it's stable across processes and
+/// builds.
 package struct Digest: Sendable {
   package private(set) var bits: UInt64 = 0xcbf2_9ce4_8422_2325
 
@@ -14,6 +14,7 @@ package struct Digest: Sendable {
     bits = (bits ^ word) &* 0x9e37_79b9_7f4a_7c15
     bits ^= bits >> 29
   }
+
   mutating func fold(_ text: String) {
     var word: UInt64 = 0
     var count: UInt64 = 0
@@ -27,25 +28,25 @@ package struct Digest: Sendable {
 }
 
 extension Core {
-  /// A hash of the run: of all records of the trace except notes, and of the current state of every node.
-  /// Equal runs have equal digests.
+  /// Returns a hash of the trace and of every node's current state. Identical runs have identical digests.
   ///
-  /// It covers facts and no sentences, so the wording of notes and errors can change without changing it.
+  /// Notes and error messages are excluded, so rewording them doesn't change the digest.
   ///
   /// - Parameters:
-  ///   - inspections: the inspection of each node; nil for each client.
-  ///   - stride: One record in every `stride` is hashed in full, and the others only by their time.
-  /// - Complexity: O(length of the trace).
+  ///   - inspections: The visible state of each endpoint, which is nil for clients.
+  ///   - payloads: Looks up the content of a message.
+  ///   - stride: Every `stride`th record is hashed in full. The others contribute only their time.
+  /// - Complexity: O(*n*), where *n* is the length of the trace.
   func digest(of inspections: [Inspection?], _ payloads: MessagePayloads, stride: Int) -> UInt64 {
     var digest = Digest()
-    var toSkip = 0
+    var recordsToSkip = 0
     for record in trace.records where record.kind != .note {
       digest.fold(UInt64(bitPattern: record.time))
-      guard toSkip == 0 else {
-        toSkip -= 1
+      guard recordsToSkip == 0 else {
+        recordsToSkip -= 1
         continue
       }
-      toSkip = stride - 1
+      recordsToSkip = stride - 1
       let (node, other) = ends(of: record)
       let message = message(of: record)
       let from = UInt64(UInt32(bitPattern: Int32(node)))
@@ -64,7 +65,7 @@ extension Core {
         digest.fold(field.value.description)
       }
     }
-    // Clock changes by commands are already in the digest, with their commands.
+    // Clock changes caused by commands were already hashed as commands.
     for change in trace.clocks where change.isCorrection {
       digest.fold(UInt64(bitPattern: change.instant.microseconds))
       digest.fold(UInt64(change.node.index))
@@ -81,7 +82,7 @@ extension Core {
     }
   }
 
-  /// A command's line, with `restore` under its former name so that saved digests still match.
+  /// Returns a command's text, with `restore` under its former name so that saved digests still match.
   private func hashedText(of command: Command) -> String {
     let text = CommandText(roster: setup.roster)
     guard case .fault(.mend) = command else { return text.print(command) }
@@ -104,7 +105,7 @@ extension Core {
 }
 
 extension TraceRecord.Kind {
-  /// A fixed number for each kind. It stays the same when kinds are added.
+  /// A stable code for each kind, so that adding or reordering cases doesn't change existing digests.
   fileprivate var digestCode: UInt8 {
     switch self {
     case .command: 1

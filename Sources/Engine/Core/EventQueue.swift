@@ -1,23 +1,31 @@
-/// An entry of the event queue: something that will happen at an instant.
+/// An event in the queue.
 ///
-/// The owner of an entry remembers its `order`. If the message was held or the timer was set again in the
-/// meantime, the owner has another order. The entry is then obsolete, and does not happen.
+/// Events are canceled lazily. The message, timer or node that an event belongs to remembers the event's
+/// sequence number. If the two no longer match when the event reaches the front, for example because the
+/// timer was reset, the event is *obsolete* and is discarded.
 struct Scheduled: Sendable {
   enum Kind: UInt8, Sendable {
-    /// `index` is a node, or for `thaw` a node or client.
-    case start, free, thaw
-    /// `index` is a node that another node crashes for a while. Their orders follow each other.
+    /// A node starts for the first time. `index` is the node.
+    case start
+    /// A busy node's service time is up. `index` is the node.
+    case free
+    /// A timed freeze ends. `index` is the node or client.
+    case thaw
+    /// The two halves of `Effects.crash`, which have consecutive sequence numbers. `index` is the node.
     case crash, restart
-    /// `index` is a slot of `Core.flights`.
+    /// A message arrives. `index` is its slot in `Core.inFlight`.
     case arrive
-    /// `index` is `node << 16 | timer`, with the timer's index among the timers of the node.
+    /// A timer fires. `index` is `node << 16 | timer`, where `timer` is an index into the node's timers.
     case timer
-    /// `index` is the number of an operation.
+    /// A client's attempt times out. `index` is the operation's number.
     case giveUp
-    /// `index` is a directed pair of endpoints, as in `Network.ends(of:)`.
+    /// A clog ends. `index` is the directed pair of endpoints; see `Network.endpoints(of:)`.
     case unclog
   }
+
+  /// When the event happens, in microseconds.
   let time: Int64
+  /// Increases with each event that's scheduled, and breaks ties between events with the same time.
   let order: UInt64
   let index: UInt32
   let kind: Kind
@@ -28,39 +36,47 @@ struct Scheduled: Sendable {
   }
 }
 
-/// A priority queue of events, ordered by time and then by the order of scheduling.
+/// A priority queue of events, ordered by time and then by sequence number.
 ///
-/// The near future is a calendar of 4096 days with 64 us each. Each day has a linked list of its events in
-/// order, and bits say which days have events. Later events wait in a heap. So an event costs nearly the same
-/// whether ten events are scheduled or ten thousand.
+/// The near future is a calendar: a ring of 4,096 buckets, or "days," of 64 µs each. Each day holds a sorted
+/// linked list of events, and a bitmap tracks which days are occupied. Later events wait in an overflow heap.
+/// As a result, an event costs about the same whether ten are scheduled or ten thousand.
 ///
-/// Source: Brown, "Calendar Queues", CACM 1988. Unlike in the paper, the days have a fixed length, and the
+/// Source: Brown, "Calendar Queues", CACM 1988. Unlike in the paper, days have a fixed length and the
 /// overflow list is a heap.
 struct EventQueue: Sendable {
+  /// A linked-list node.
   private struct Place: Sendable {
     var item: Scheduled
-    /// The next event of the same day, or the next free place.
+    /// The index of the day's next entry or, if this entry is unused, of the next free one.
     var next: UInt32
   }
+
+  /// The first and last entries in a day's list.
   private struct Day: Sendable {
     var head: UInt32
     var tail: UInt32
   }
+
+  /// The null link.
   private static var none: UInt32 { .max }
+  /// The base-2 logarithm of a day's length in microseconds.
   private static var dayBits: Int64 { 6 }
   private static var dayCount: Int { 4096 }
 
   private var places = UniqueBuffer<Place>(capacity: 64)
+  /// The head of the list of unused entries.
   private var freed = EventQueue.none
   private var days = UniqueBuffer(repeating: Day(head: none, tail: none), count: dayCount)
-  /// `words` has a bit for each day with events. `summary` has a bit for each word that is not 0.
+  /// A bitmap with a bit set for each day that has events.
   private var words = UniqueBuffer<UInt64>(repeating: 0, count: dayCount / 64)
+  /// A bitmap with a bit set for each nonzero word in `occupiedDays`.
   private var summary: UInt64 = 0
-  /// The day of the last event that was taken. No event can be scheduled before it.
+  /// The day of the last event consumed. Nothing can be scheduled earlier.
   private var today: Int64 = 0
-  /// The place of the first event in the calendar; `none` if the calendar is empty.
+  /// The index of the calendar's earliest entry, or `noEntry` if the calendar is empty.
   private var front = EventQueue.none
-  /// A binary heap of the events that were too far ahead for the calendar.
+  /// A binary heap of the events that are too far ahead for the calendar.
   private var far: [Scheduled] = []
 
   @inline(__always) var first: Scheduled? { front != Self.none ? places[Int(front)].item : far.first }
@@ -78,28 +94,33 @@ struct EventQueue: Sendable {
 
   /// Adds an event.
   ///
-  /// - Precondition: the event is not earlier than the last one that was taken.
+  /// - Precondition: The event isn't earlier than the last one consumed.
   @inline(__always)
-  mutating func push(_ item: Scheduled) {
-    if _fastPath(isNear(item)) { insert(item, day: item.time >> Self.dayBits) } else { pushFar(item) }
+  mutating func push(_ event: Scheduled) {
+    if _fastPath(isNear(event)) {
+      insert(event, day: event.time >> Self.dayBits)
+    } else {
+      pushFar(event)
+    }
   }
 
-  /// Removes the first event because its time has come, and moves the calendar on to its day.
+  /// Removes the first event and advances the calendar to its day.
   ///
-  /// - Precondition: `item` is `first`.
+  /// - Precondition: `event` is `first`.
   @inline(__always)
-  mutating func take(_ item: Scheduled) {
-    today = item.time >> Self.dayBits
+  mutating func take(_ event: Scheduled) {
+    today = event.time >> Self.dayBits
     if front != Self.none { removeFront(of: today) } else { _ = takeFar() }
     if let next = far.first, isNear(next) { bringNear() }
   }
+
   mutating func pop() -> Scheduled? {
-    guard let item = first else { return nil }
-    take(item)
-    return item
+    guard let event = first else { return nil }
+    take(event)
+    return event
   }
 
-  /// Removes the first event without moving the calendar on, so that earlier events can still be scheduled.
+  /// Removes the first event without advancing the calendar, so earlier events can still be scheduled.
   mutating func discardFirst() {
     guard front != Self.none else {
       _ = takeFar()
@@ -111,98 +132,100 @@ struct EventQueue: Sendable {
   // MARK: The calendar
 
   @inline(__always)
-  private mutating func insert(_ item: Scheduled, day: Int64) {
-    let place: UInt32
+  private mutating func insert(_ event: Scheduled, day: Int64) {
+    let index: UInt32
     if freed != Self.none {
-      place = freed
-      freed = places[Int(place)].next
-      places[Int(place)] = Place(item: item, next: Self.none)
+      index = freed
+      freed = places[Int(index)].next
+      places[Int(index)] = Place(item: event, next: Self.none)
     } else {
-      place = UInt32(truncatingIfNeeded: places.count)
-      places.append(Place(item: item, next: Self.none))
+      index = UInt32(truncatingIfNeeded: places.count)
+      places.append(Place(item: event, next: Self.none))
     }
-    if front == Self.none || Scheduled.before(item, places[Int(front)].item) { front = place }
-    let slot = Int(truncatingIfNeeded: day) & (Self.dayCount - 1)
-    let head = days[slot].head
+    if front == Self.none || Scheduled.before(event, places[Int(front)].item) { front = index }
+    let bucket = Int(truncatingIfNeeded: day) & (Self.dayCount - 1)
+    let head = days[bucket].head
     if head == Self.none {
-      days[slot] = Day(head: place, tail: place)
-      words[slot >> 6] |= 1 << UInt64(truncatingIfNeeded: slot & 63)
-      summary |= 1 << UInt64(truncatingIfNeeded: slot >> 6)
-    } else if !Scheduled.before(item, places[Int(days[slot].tail)].item) {
-      places[Int(days[slot].tail)].next = place
-      days[slot].tail = place
-    } else if Scheduled.before(item, places[Int(head)].item) {
-      places[Int(place)].next = head
-      days[slot].head = place
+      days[bucket] = Day(head: index, tail: index)
+      words[bucket >> 6] |= 1 << UInt64(truncatingIfNeeded: bucket & 63)
+      summary |= 1 << UInt64(truncatingIfNeeded: bucket >> 6)
+    } else if !Scheduled.before(event, places[Int(days[bucket].tail)].item) {
+      places[Int(days[bucket].tail)].next = index
+      days[bucket].tail = index
+    } else if Scheduled.before(event, places[Int(head)].item) {
+      places[Int(index)].next = head
+      days[bucket].head = index
     } else {
-      insert(place, after: head)
+      insert(index, after: head)
     }
   }
 
-  /// Inserts a place into the list of its day, somewhere between `head` and the last place.
-  private mutating func insert(_ place: UInt32, after head: UInt32) {
-    let item = places[Int(place)].item
+  /// Links an entry into a day's sorted list, given that it belongs after `head` and before the tail.
+  private mutating func insert(_ index: UInt32, after head: UInt32) {
+    let event = places[Int(index)].item
     var current = head
-    while !Scheduled.before(item, places[Int(places[Int(current)].next)].item) {
+    while !Scheduled.before(event, places[Int(places[Int(current)].next)].item) {
       current = places[Int(current)].next
     }
-    places[Int(place)].next = places[Int(current)].next
-    places[Int(current)].next = place
+    places[Int(index)].next = places[Int(current)].next
+    places[Int(current)].next = index
   }
 
   @inline(__always)
   private mutating func removeFront(of day: Int64) {
-    let slot = Int(truncatingIfNeeded: day) & (Self.dayCount - 1)
+    let bucket = Int(truncatingIfNeeded: day) & (Self.dayCount - 1)
     let next = places[Int(front)].next
     places[Int(front)].next = freed
     freed = front
-    days[slot].head = next
+    days[bucket].head = next
     if next != Self.none {
       front = next
       return
     }
-    words[slot >> 6] &= ~(1 << UInt64(truncatingIfNeeded: slot & 63))
-    if words[slot >> 6] == 0 { summary &= ~(1 << UInt64(truncatingIfNeeded: slot >> 6)) }
-    front = firstPlace(from: slot)
+    words[bucket >> 6] &= ~(1 << UInt64(truncatingIfNeeded: bucket & 63))
+    if words[bucket >> 6] == 0 { summary &= ~(1 << UInt64(truncatingIfNeeded: bucket >> 6)) }
+    front = firstPlace(from: bucket)
   }
 
-  /// The place of the first event on or after the day `start`; `none` if the calendar is empty.
+  /// Returns the first entry on or after the day at index `start`, or `noEntry` if the calendar is empty.
   @inline(__always)
   private func firstPlace(from start: Int) -> UInt32 {
     if summary == 0 { return Self.none }
     let word = start >> 6
-    let rest = words[word] & (~0 << UInt64(truncatingIfNeeded: start & 63))
-    if rest != 0 { return days[word << 6 | rest.trailingZeroBitCount].head }
-    // Look at the later words, then from the first word on, because the calendar is a ring.
-    let later = word == (Self.dayCount >> 6) - 1 ? 0 : summary & (~0 << UInt64(truncatingIfNeeded: word + 1))
-    let next = (later != 0 ? later : summary).trailingZeroBitCount
-    return days[next << 6 | words[next].trailingZeroBitCount].head
+    let remainingDays = words[word] & (~0 << UInt64(truncatingIfNeeded: start & 63))
+    if remainingDays != 0 { return days[word << 6 | remainingDays.trailingZeroBitCount].head }
+    // Search the later words first, then wrap around, since the calendar is a ring.
+    let laterWords =
+      word == (Self.dayCount >> 6) - 1 ? 0 : summary & (~0 << UInt64(truncatingIfNeeded: word + 1))
+    let nextWord = (laterWords != 0 ? laterWords : summary).trailingZeroBitCount
+    return days[nextWord << 6 | words[nextWord].trailingZeroBitCount].head
   }
 
-  // MARK: The heap
+  // MARK: The overflow heap
 
-  private func isNear(_ item: Scheduled) -> Bool {
-    (item.time >> Self.dayBits) &- today < Int64(Self.dayCount)
+  private func isNear(_ event: Scheduled) -> Bool {
+    (event.time >> Self.dayBits) &- today < Int64(Self.dayCount)
   }
 
+  /// Moves the events that now fit in the calendar out of the heap.
   @inline(never)
   private mutating func bringNear() {
-    while let item = far.first, isNear(item) {
+    while let event = far.first, isNear(event) {
       _ = takeFar()
-      insert(item, day: item.time >> Self.dayBits)
+      insert(event, day: event.time >> Self.dayBits)
     }
   }
 
-  private mutating func pushFar(_ item: Scheduled) {
-    far.append(item)
+  private mutating func pushFar(_ event: Scheduled) {
+    far.append(event)
     var child = far.count - 1
     while child > 0 {
       let parent = (child - 1) / 2
-      guard Scheduled.before(item, far[parent]) else { break }
+      guard Scheduled.before(event, far[parent]) else { break }
       far[child] = far[parent]
       child = parent
     }
-    far[child] = item
+    far[child] = event
   }
 
   private mutating func takeFar() -> Scheduled? {

@@ -1,17 +1,18 @@
-/// The event loop. It executes the events in their total order: by time, then by the order of scheduling.
+/// The event loop, which executes events in order of time and then sequence number.
 ///
-/// `@inline(never)` keeps rare work out of the frequent path, and the core out of the code of each system.
-/// Together with the short paths for arrivals and buffers, it makes benchmark W1 about a third faster.
+/// `@inline(never)` keeps rare work out of the hot path, and keeps the core from being inlined into every
+/// system. Together with the fast paths for arrivals and buffers, it makes benchmark W1 about a third faster.
 extension Core {
-  /// Nothing happens any more in a run that has grown too large.
+  /// The time of the next event, or nil if there is none or the run has hit its memory limit.
   var nextEventTime: Instant? {
-    memory.stop == nil ? queue.first.map { Instant(microseconds: $0.time) } : nil
+    guard memory.stop == nil, let next = queue.first else { return nil }
+    return Instant(microseconds: next.time)
   }
 
-  /// Executes events until a node has something to handle.
+  /// Executes events until one of them needs a node's handler.
   ///
-  /// - Returns: the next thing that a node has to handle. `end` if all events up to and including `end` are
-  ///   over, or if `mostEvents` events have happened since the start of the run.
+  /// - Returns: The call for `Simulation` to make. It's `.end` once no events remain at or before `end`, or
+  ///   once the run's total number of events has reached `maxEvents`.
   @inline(never)
   mutating func advance(until end: Int64, mostEvents: Int) -> HandlerCall {
     if _slowPath(!pendingWork.isEmpty) { return nextHandlerCall() }
@@ -22,7 +23,7 @@ extension Core {
         continue
       }
       if eventCount >= mostEvents { break }
-      // The run is measured before the same events, however its time is cut into pieces.
+      // Measuring by event count makes the run stop at the same event, however the caller slices up time.
       if eventCount >= memory.nextCheck { return HandlerCall(.measure) }
       queue.take(next)
       if next.time != now.microseconds {
@@ -43,15 +44,15 @@ extension Core {
     return HandlerCall(.end)
   }
 
-  /// Returns what a node has to handle next as a part of the current event; `none` if the event is over.
+  /// Works through `pendingWork` until an item needs a handler. Returns `.none` if the event is complete.
   @inline(never)
   private mutating func nextHandlerCall() -> HandlerCall {
-    while let task = pendingWork.popLast() {
+    while let item = pendingWork.popLast() {
       var handlerCall = HandlerCall(.none)
-      switch task {
+      switch item {
       case .start(let node): handlerCall = start(node)
-      case .take(let waiting, let node): handlerCall = take(waiting, by: node)
-      case .takeByClient(.flight(let flight)): handlerCall = deliver(flight)
+      case .take(let input, let node): handlerCall = take(input, by: node)
+      case .takeByClient(.flight(let slot)): handlerCall = deliver(slot)
       case .takeByClient(.giveUp(let number)): if clientCall(number) != nil { giveUp(number) }
       }
       if handlerCall.event != .none { return handlerCall }
@@ -60,32 +61,35 @@ extension Core {
   }
 
   @inline(never)
-  private mutating func executeRarely(_ next: Scheduled) -> HandlerCall {
-    switch next.kind {
+  private mutating func executeRarely(_ event: Scheduled) -> HandlerCall {
+    switch event.kind {
     case .arrive, .timer: break
-    case .start: return start(Int(next.index))
-    case .free: return becomeFree(Int(next.index))
+    case .start: return start(Int(event.index))
+    case .free: return becomeFree(Int(event.index))
     case .thaw:
-      thaw(Int(next.index))
+      thaw(Int(event.index))
       return nextHandlerCall()
-    case .giveUp: giveUp(Int(next.index))
+    case .giveUp: giveUp(Int(event.index))
     case .crash:
-      record(.fault(.crash(NodeID(Int(next.index)), .plain)), by: .faultInjector)
-      crash(Int(next.index), .plain)
-      nodes[Int(next.index)].restartOrder = next.order + 1
+      record(.fault(.crash(NodeID(Int(event.index)), .plain)), by: .faultInjector)
+      crash(Int(event.index), .plain)
+      nodes[Int(event.index)].restartOrder = event.order + 1
     case .restart:
-      record(.fault(.restart(NodeID(Int(next.index)))), by: .faultInjector)
-      restart(Int(next.index))
-      return HandlerCall(.boot, node: Int(next.index))
-    case .unclog: unclog(Int(next.index))
+      record(.fault(.restart(NodeID(Int(event.index)))), by: .faultInjector)
+      restart(Int(event.index))
+      return HandlerCall(.boot, node: Int(event.index))
+    case .unclog: unclog(Int(event.index))
     }
     return .none
   }
 
-  /// Whether all events up to and including `end` have happened.
-  func isOver(until end: Instant) -> Bool { nextEventTime.map { $0 > end } ?? true }
+  /// Returns whether no events remain at or before `end`.
+  func isOver(until end: Instant) -> Bool {
+    guard let next = nextEventTime else { return true }
+    return next > end
+  }
 
-  /// Moves the time to `end` without executing events.
+  /// Advances the time to `end` without executing any events.
   mutating func wait(until end: Instant) {
     guard end > now else { return }
     now = end
@@ -94,59 +98,62 @@ extension Core {
 
   // MARK: The queue
 
-  /// Removes obsolete entries from the front of the queue. The engine does this after every event and
-  /// command, so that the first entry is always an event that will happen.
+  /// Removes obsolete events from the front of the queue, so that `nextEventTime` is accurate.
   mutating func skipOvertaken() {
     while let next = queue.first, isObsolete(next) { discard(next) }
   }
+
   @inline(never)
-  private mutating func discard(_ next: Scheduled) {
+  private mutating func discard(_ event: Scheduled) {
     queue.discardFirst()
-    if next.kind == .timer { requeue(node: Int(next.index >> 16), timer: Int(next.index & 0xFFFF), next) }
+    if event.kind == .timer { requeue(node: Int(event.index >> 16), timer: Int(event.index & 0xFFFF), event) }
   }
 
   @inline(__always)
-  private func isObsolete(_ entry: Scheduled) -> Bool {
-    let index = Int(entry.index)
-    switch entry.kind {
-    case .arrive: return flights[index].order != entry.order || flights[index].state != .flying
-    case .timer: return isObsolete(timer: index & 0xFFFF, of: index >> 16, entry)
-    default: return isRareOvertaken(entry)
+  private func isObsolete(_ event: Scheduled) -> Bool {
+    let index = Int(event.index)
+    switch event.kind {
+    case .arrive: return flights[index].order != event.order || flights[index].state != .flying
+    case .timer: return isObsolete(timer: index & 0xFFFF, of: index >> 16, event)
+    default: return isRareOvertaken(event)
     }
-  }
-  // Not inlined, like `executeRarely`: the code for rare events would take registers from the frequent ones.
-  @inline(never)
-  private func isRareOvertaken(_ entry: Scheduled) -> Bool {
-    let index = Int(entry.index)
-    switch entry.kind {
-    case .arrive, .timer, .start: return false
-    case .free: return nodes[index].freeOrder != entry.order
-    case .crash: return nodes[index].condition == .down
-    case .restart: return nodes[index].restartOrder != entry.order
-    case .thaw:
-      return (index < nodeCount ? nodes[index].thawOrder : clients[index - nodeCount].thawOrder)
-        != entry.order
-    case .giveUp: return clientCall(index)?.order != entry.order
-    case .unclog: return !network.clogs.contains { $0.order == entry.order }
-    }
-  }
-  private func isObsolete(timer: Int, of index: Int, _ entry: Scheduled) -> Bool {
-    guard timer < nodes[index].timers.count else { return true }
-    return nodes[index].timers[timer].state != .running || nodes[index].timers[timer].order != entry.order
   }
 
-  /// Handles an obsolete entry of a timer. If the timer now has a later time, it gets a new entry for it.
-  private mutating func requeue(node: Int, timer place: Int, _ entry: Scheduled) {
-    guard place < nodes[node].timers.count, nodes[node].timers[place].queuedOrder == entry.order else {
+  // Like `executeRareEvent`, this stays out of line so that it doesn't take registers from the hot path.
+  @inline(never)
+  private func isRareOvertaken(_ event: Scheduled) -> Bool {
+    let index = Int(event.index)
+    switch event.kind {
+    case .arrive, .timer, .start: return false
+    case .free: return nodes[index].freeOrder != event.order
+    case .crash: return nodes[index].condition == .down
+    case .restart: return nodes[index].restartOrder != event.order
+    case .thaw:
+      let expected = index < nodeCount ? nodes[index].thawOrder : clients[index - nodeCount].thawOrder
+      return expected != event.order
+    case .giveUp: return clientCall(index)?.order != event.order
+    case .unclog: return !network.clogs.contains { $0.order == event.order }
+    }
+  }
+
+  private func isObsolete(timer: Int, of node: Int, _ event: Scheduled) -> Bool {
+    guard timer < nodes[node].timers.count else { return true }
+    return nodes[node].timers[timer].state != .running || nodes[node].timers[timer].order != event.order
+  }
+
+  /// Handles an obsolete timer event. If the timer was reset to a later time, queues it again for that time.
+  private mutating func requeue(node: Int, timer timerIndex: Int, _ event: Scheduled) {
+    guard timerIndex < nodes[node].timers.count, nodes[node].timers[timerIndex].queuedOrder == event.order
+    else {
       return
     }
-    let timer = nodes[node].timers[place]
+    let timer = nodes[node].timers[timerIndex]
     if timer.state == .running {
-      nodes[node].timers[place].queuedTime = timer.due
-      nodes[node].timers[place].queuedOrder = timer.order
-      push(.timer, index: node << 16 | place, at: timer.due, order: timer.order)
+      nodes[node].timers[timerIndex].queuedTime = timer.due
+      nodes[node].timers[timerIndex].queuedOrder = timer.order
+      push(.timer, index: node << 16 | timerIndex, at: timer.due, order: timer.order)
     } else {
-      nodes[node].timers[place].queuedOrder = 0
+      nodes[node].timers[timerIndex].queuedOrder = 0
     }
   }
 
@@ -154,118 +161,127 @@ extension Core {
     order &+= 1
     return order
   }
+
+  /// Queues an event at `time`, in microseconds, and returns its sequence number.
   @discardableResult
   mutating func schedule(_ kind: Scheduled.Kind, index: Int, at time: Int64) -> UInt64 {
-    let order = nextOrder()
-    push(kind, index: index, at: time, order: order)
-    return order
+    let sequence = nextOrder()
+    push(kind, index: index, at: time, order: sequence)
+    return sequence
   }
+
   mutating func push(_ kind: Scheduled.Kind, index: Int, at time: Int64, order: UInt64) {
     queue.push(Scheduled(time: time, order: order, index: UInt32(index), kind: kind))
   }
 
   // MARK: Nodes
 
-  /// Starts a node, unless it has started already, is frozen or is down.
-  mutating func start(_ index: Int) -> HandlerCall {
-    guard nodes[index].condition == .up, !nodes[index].hasStarted else { return .none }
-    nodes[index].hasStarted = true
-    stamps.tick(index)
-    record(.boot, content: UInt32(index), lamport: stamps.lamport[index])
-    return HandlerCall(.start, node: index)
+  /// Starts a node, unless it's frozen, down or already started.
+  mutating func start(_ node: Int) -> HandlerCall {
+    guard nodes[node].condition == .up, !nodes[node].hasStarted else { return .none }
+    nodes[node].hasStarted = true
+    stamps.tick(node)
+    record(.boot, content: UInt32(node), lamport: stamps.lamport[node])
+    return HandlerCall(.start, node: node)
   }
 
-  /// Gives a node something that has reached it. The node handles it at once, or as soon as it has started
-  /// and has time for it.
+  /// Passes an input to a node, which handles it immediately if it can, and otherwise adds it to its backlog.
   @inline(__always)
-  mutating func take(_ waiting: NodeSlot.Waiting, by index: Int) -> HandlerCall {
-    if canHandle(index) { return handle(waiting, by: index) }
-    queueUp(waiting, at: index)
+  mutating func take(_ input: NodeSlot.Waiting, by node: Int) -> HandlerCall {
+    if canHandle(node) { return handle(input, by: node) }
+    queueUp(input, at: node)
     return .none
   }
 
-  /// Whether a node handles everything at once: it runs, needs no service time, and nothing waits there.
+  /// Returns whether a node can skip its backlog: it's running, idle and has no service time.
   @inline(__always)
-  func canHandle(_ index: Int) -> Bool {
-    nodes[index].condition == .up && nodes[index].hasStarted && service == 0 && nodes[index].slowness == 1
-      && nodes[index].waiting.isEmpty
+  func canHandle(_ node: Int) -> Bool {
+    nodes[node].condition == .up && nodes[node].hasStarted && service == 0 && nodes[node].slowness == 1
+      && nodes[node].waiting.isEmpty
   }
 
   @inline(never)
-  mutating func queueUp(_ waiting: NodeSlot.Waiting, at index: Int) {
-    if case .flight(let flight) = waiting { flights[flight].state = .waiting }
-    nodes[index].waiting.append(waiting)
-    beginService(index)
+  mutating func queueUp(_ input: NodeSlot.Waiting, at node: Int) {
+    if case .flight(let slot) = input { flights[slot].state = .waiting }
+    nodes[node].waiting.append(input)
+    beginService(node)
   }
 
-  /// How long a node takes for each event, in microseconds. If the system has no service time, a slow node
-  /// takes 1 ms times its slowness.
-  private func serviceTime(of index: Int) -> Int64 {
-    let slowness = Int64(nodes[index].slowness)
-    return slowness == 1 ? service : (service == 0 ? 1_000 : service) * slowness
+  /// Returns how long a node takes to handle one event, in microseconds.
+  private func serviceTime(of node: Int) -> Int64 {
+    let slowness = Int64(nodes[node].slowness)
+    if slowness == 1 { return service }
+    // Multiplying zero wouldn't slow the node down, so start from 1 ms if the system has no service time.
+    return (service == 0 ? 1_000 : service) * slowness
   }
 
-  /// Begins with the first event that waits at a node, if there is one and the node is idle.
-  mutating func beginService(_ index: Int) {
-    guard nodes[index].condition == .up, nodes[index].freeOrder == 0, !nodes[index].waiting.isEmpty else {
+  /// If the node is idle and has a backlog, starts the service time for the first input.
+  mutating func beginService(_ node: Int) {
+    guard nodes[node].condition == .up, nodes[node].freeOrder == 0, !nodes[node].waiting.isEmpty else {
       return
     }
-    nodes[index].freeOrder = schedule(.free, index: index, at: now.microseconds + serviceTime(of: index))
+    nodes[node].freeOrder = schedule(.free, index: node, at: now.microseconds + serviceTime(of: node))
   }
 
-  /// Lets a node go on with its waiting events after a handler.
+  /// Moves on to the next input in a node's backlog, once a handler's effects have been performed.
   @inline(never)
-  mutating func goOnServing(_ index: Int) {
+  mutating func goOnServing(_ node: Int) {
     isServing = false
-    beginService(index)
+    beginService(node)
   }
 
-  private mutating func becomeFree(_ index: Int) -> HandlerCall {
-    nodes[index].freeOrder = 0
-    guard nodes[index].condition == .up, !nodes[index].waiting.isEmpty else { return .none }
-    let handlerCall = handle(nodes[index].waiting.removeFirst(), by: index)
-    // After a handler, the next event begins only when the effects of the handler are carried out.
-    if handlerCall.event == .none { beginService(index) } else { isServing = true }
+  /// Handles the first input in a node's backlog, now that its service time is up.
+  private mutating func becomeFree(_ node: Int) -> HandlerCall {
+    nodes[node].freeOrder = 0
+    guard nodes[node].condition == .up, !nodes[node].waiting.isEmpty else { return .none }
+    let handlerCall = handle(nodes[node].waiting.removeFirst(), by: node)
+    // If a handler is going to run, the next service must wait until its effects have been performed.
+    if handlerCall.event == .none {
+      beginService(node)
+    } else {
+      isServing = true
+    }
     return handlerCall
   }
 
   @inline(__always)
-  private mutating func handle(_ waiting: NodeSlot.Waiting, by index: Int) -> HandlerCall {
-    switch waiting {
-    case .flight(let flight): return deliver(flight)
-    case .timer(let place, let order):
-      guard nodes[index].timers[place].state == .fired, nodes[index].timers[place].order == order else {
+  private mutating func handle(_ input: NodeSlot.Waiting, by node: Int) -> HandlerCall {
+    switch input {
+    case .flight(let slot): return deliver(slot)
+    case .timer(let timerIndex, let sequence):
+      guard nodes[node].timers[timerIndex].state == .fired, nodes[node].timers[timerIndex].order == sequence
+      else {
         return .none
       }
-      nodes[index].timers[place].state = .idle
-      stamps.tick(index)
-      let content = index &* schema.timers.count &+ nodes[index].timers[place].kind
-      record(.timer, content: UInt32(truncatingIfNeeded: content), lamport: stamps.lamport[index])
-      return HandlerCall(.wake, node: index, content: place)
-    case .request(let call, let operation):
-      stamps.tick(index)
-      record(.serve, content: UInt32(operation), lamport: stamps.lamport[index])
-      return HandlerCall(.serve, node: index, content: Int(call))
+      nodes[node].timers[timerIndex].state = .idle
+      stamps.tick(node)
+      let content = node &* schema.timers.count &+ nodes[node].timers[timerIndex].kind
+      record(.timer, content: UInt32(truncatingIfNeeded: content), lamport: stamps.lamport[node])
+      return HandlerCall(.wake, node: node, content: timerIndex)
+    case .request(let request, let operation):
+      stamps.tick(node)
+      record(.serve, content: UInt32(operation), lamport: stamps.lamport[node])
+      return HandlerCall(.serve, node: node, content: Int(request))
     }
   }
 
   // MARK: Timers
 
-  /// Sets a timer of a node.
+  /// Starts or restarts one of a node's timers.
   ///
-  /// - Parameter delay: in microseconds of the node's own clock. A negative delay counts as 0.
+  /// `delay` is in microseconds on the node's own clock. A negative delay counts as 0.
   @inline(never)
-  mutating func setTimer(_ place: Int, of index: Int, delay: Int64) {
-    let local = max(0, delay)
-    let due = now.microseconds &+ (clocks.showTrueTime ? local : clocks[index].trueDelay(of: local))
-    let order = nextOrder()
-    if nodes[index].timers[place].arm(at: now.microseconds, due: due, order: order) {
-      push(.timer, index: index << 16 | place, at: due, order: order)
+  mutating func setTimer(_ timerIndex: Int, of node: Int, delay: Int64) {
+    let localDelay = max(0, delay)
+    let due = now.microseconds &+ (clocks.showTrueTime ? localDelay : clocks[node].trueDelay(of: localDelay))
+    let sequence = nextOrder()
+    if nodes[node].timers[timerIndex].arm(at: now.microseconds, due: due, order: sequence) {
+      push(.timer, index: node << 16 | timerIndex, at: due, order: sequence)
     }
   }
 
-  private mutating func timerDue(node index: Int, timer place: Int) -> HandlerCall {
-    take(.timer(place, order: nodes[index].timers[place].fire()), by: index)
+  private mutating func timerDue(node: Int, timer timerIndex: Int) -> HandlerCall {
+    take(.timer(timerIndex, sequence: nodes[node].timers[timerIndex].fire()), by: node)
   }
 
   // MARK: Trace
@@ -278,10 +294,10 @@ extension Core {
       TraceRecord(time: now.microseconds, kind: kind, detail: detail, content: content, lamport: lamport))
   }
 
-  mutating func record(_ note: Note, by index: Int) {
-    trace.notes.append(NodeNote(node: Int32(index), note: note))
+  mutating func record(_ note: Note, by node: Int) {
+    trace.notes.append(NodeNote(node: Int32(node), note: note))
     record(
-      .note, content: UInt32(truncatingIfNeeded: trace.notes.count - 1), lamport: stamps.lamport[index])
+      .note, content: UInt32(truncatingIfNeeded: trace.notes.count - 1), lamport: stamps.lamport[node])
   }
 
   mutating func record(_ command: Command, by origin: Origin) {

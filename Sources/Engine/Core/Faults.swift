@@ -1,6 +1,6 @@
-/// The effects of faults on the network, clocks, messages, nodes and clients.
+/// Validating and executing faults on nodes, clients, links, messages and clocks.
 extension Core {
-  /// Checks whether a command can be carried out now, and changes nothing. `Simulation` checks what depends
+  /// Throws if the command can't be executed in the current state. `Simulation` does the checks that depend
   /// on the system.
   func check(_ command: Command) throws(CommandError) {
     switch command {
@@ -27,8 +27,8 @@ extension Core {
     case .slow(let id, _): if setup.roster.isClient(id) { throw .clientIsNoNode(id) }
     case .fire(let id, let name):
       if setup.roster.isClient(id) { throw .clientIsNoNode(id) }
-      let running = nodes[id.index].timers.filter { $0.state == .running }
-      let names = running.map { schema.timers[$0.kind] }
+      let runningTimers = nodes[id.index].timers.filter { $0.state == .running }
+      let names = runningTimers.map { schema.timers[$0.kind] }
       if !names.contains(name) { throw .noTimer(id, name, running: names) }
     case .partition(let sides):
       if !(2...64).contains(sides.count) { throw .sideCount(sides.count) }
@@ -43,13 +43,13 @@ extension Core {
     case .heal, .clock: break
     case .drop(let name), .duplicate(let name), .deliver(let name): _ = try find(name)
     case .corrupt(let name):
-      let index = try find(name)
+      let slot = try find(name)
       if !schema.hasDamage { throw .noCorruptForm(name, system: schema.description.name) }
-      if let index, flights[index].isCorrupt { throw .alreadyCorrupt(name) }
+      if let slot, flights[slot].isCorrupt { throw .alreadyCorrupt(name) }
     case .hold(let name):
-      if let index = try find(name), flights[index].state == .held { throw .alreadyHeld(name) }
+      if let slot = try find(name), flights[slot].state == .held { throw .alreadyHeld(name) }
     case .release(let name):
-      if let index = try find(name), flights[index].state != .held { throw .notHeld(name) }
+      if let slot = try find(name), flights[slot].state != .held { throw .notHeld(name) }
     }
   }
 
@@ -60,26 +60,26 @@ extension Core {
     }
   }
 
-  /// Carries out a fault, except for its effects on a node's memory and disk. `Simulation` carries out those.
+  /// Executes a fault. `Simulation` applies any effects on a node's memory and disk.
   mutating func carryOut(_ fault: Fault) throws(CommandError) {
     switch fault {
     case .crash(let id, let kind): crash(id.index, kind)
     case .restart(let id): restart(id.index)
-    case .freeze(let id, let time): freeze(id.index, for: time)
+    case .freeze(let id, let duration): freeze(id.index, for: duration)
     case .thaw(let id): thaw(id.index)
-    case .slow(let id, let times): nodes[id.index].slowness = times
+    case .slow(let id, let factor): nodes[id.index].slowness = factor
     case .fire(let id, let name): fire(id.index, name)
     case .partition(let sides): network.partition(sides)
     case .isolate(let ids): network.partition(sides(isolating: ids))
     case .cut(let set, let kind): network.cut(set, kind: kind.flatMap(kinds.firstIndex))
     case .mend(let set, let kind): network.mend(set, kind: kind.flatMap(kinds.firstIndex))
-    case .clog(let set, let time): clog(set, for: time)
+    case .clog(let set, let duration): clog(set, for: duration)
     case .heal: heal()
     case .link(let set, let change): network.change(set, change, asScenario: eventCount == 0)
     case .drop(let name), .duplicate(let name), .hold(let name), .release(let name), .deliver(let name),
       .corrupt(let name):
-      if let index = try find(name) {
-        act(fault, on: index)
+      if let slot = try find(name) {
+        act(fault, on: slot)
       } else {
         deferredFaults.append(DeferredFault(name: name, fault: fault, record: trace.records.count - 1))
       }
@@ -90,7 +90,10 @@ extension Core {
   // MARK: Nodes
 
   mutating func crash(_ index: Int, _ kind: CrashKind) {
-    if index >= nodeCount { return crashClient(index - nodeCount) }
+    guard index < nodeCount else {
+      crashClient(index - nodeCount)
+      return
+    }
     nodes[index].condition = .down
     nodes[index].crash = kind
     nodes[index].since = now.microseconds
@@ -98,23 +101,23 @@ extension Core {
     nodes[index].thawOrder = 0
     if kind == .wipe { nodes[index].isWiped = true }
     for timer in nodes[index].timers.indices { nodes[index].timers[timer].state = .idle }
-    for case .flight(let flight) in nodes[index].waiting { lose(flight, .receiverCrashed) }
+    for case .flight(let slot) in nodes[index].waiting { lose(slot, .receiverCrashed) }
     nodes[index].waiting = []
   }
 
-  private mutating func crashClient(_ slot: Int) {
-    for call in clients[slot].calls {
+  private mutating func crashClient(_ client: Int) {
+    for call in clients[client].calls {
       operations[call.operation].status = .unknown
       operations[call.operation].returned = nil
       close(call.operation)
     }
-    for case .flight(let flight) in clients[slot].waiting { lose(flight, .receiverCrashed) }
-    clients[slot].calls = []
-    clients[slot].waiting = []
-    contexts[nodeCount + slot] = [:]
-    clients[slot].thawOrder = 0
-    clients[slot].condition = .down
-    clients[slot].since = now.microseconds
+    for case .flight(let slot) in clients[client].waiting { lose(slot, .receiverCrashed) }
+    clients[client].calls = []
+    clients[client].waiting = []
+    contexts[nodeCount + client] = [:]
+    clients[client].thawOrder = 0
+    clients[client].condition = .down
+    clients[client].since = now.microseconds
   }
 
   mutating func restart(_ index: Int) {
@@ -130,49 +133,59 @@ extension Core {
     pendingWork.append(.start(index))
   }
 
-  private mutating func freeze(_ index: Int, for time: Duration?) {
-    let order = time.map { schedule(.thaw, index: index, at: now.microseconds + $0.inMicroseconds) } ?? 0
+  /// Pauses a node or client. If `duration` is nil, it stays frozen until a command thaws it.
+  private mutating func freeze(_ index: Int, for duration: Duration?) {
+    var sequence: UInt64 = 0
+    if let duration {
+      sequence = schedule(.thaw, index: index, at: now.microseconds + duration.inMicroseconds)
+    }
     if index < nodeCount {
       nodes[index].condition = .frozen
       nodes[index].since = now.microseconds
       nodes[index].freeOrder = 0
-      nodes[index].thawOrder = order
+      nodes[index].thawOrder = sequence
     } else {
       clients[index - nodeCount].condition = .frozen
       clients[index - nodeCount].since = now.microseconds
-      clients[index - nodeCount].thawOrder = order
+      clients[index - nodeCount].thawOrder = sequence
     }
   }
 
-  /// Ends the freeze of a node or client. It now handles what came in the meantime, in the order of arrival.
+  /// Unfreezes a node or client, which then handles its backlog in order of arrival.
   mutating func thaw(_ index: Int) {
-    if index >= nodeCount { return thawClient(index - nodeCount) }
+    guard index < nodeCount else {
+      thawClient(index - nodeCount)
+      return
+    }
     nodes[index].condition = .up
     nodes[index].since = now.microseconds
     nodes[index].thawOrder = 0
     pendingWork += nodes[index].waiting.reversed().map { .take($0, by: index) }
     nodes[index].waiting = []
-    pendingWork.append(.start(index))  // has an effect only if it was frozen before its start
+    // This does nothing unless the node was frozen before it started.
+    pendingWork.append(.start(index))
   }
 
-  private mutating func thawClient(_ slot: Int) {
-    clients[slot].condition = .up
-    clients[slot].since = now.microseconds
-    clients[slot].thawOrder = 0
-    pendingWork += clients[slot].waiting.reversed().map { .takeByClient($0) }
-    clients[slot].waiting = []
+  private mutating func thawClient(_ client: Int) {
+    clients[client].condition = .up
+    clients[client].since = now.microseconds
+    clients[client].thawOrder = 0
+    pendingWork += clients[client].waiting.reversed().map { .takeByClient($0) }
+    clients[client].waiting = []
   }
 
-  private mutating func fire(_ index: Int, _ name: String) {
-    for slot in nodes[index].timers.indices {
-      let timer = nodes[index].timers[slot]
+  /// Makes the node's first running timer with this name fire immediately.
+  private mutating func fire(_ node: Int, _ name: String) {
+    for timerIndex in nodes[node].timers.indices {
+      let timer = nodes[node].timers[timerIndex]
       guard timer.state == .running, schema.timers[timer.kind] == name else { continue }
-      let order = nextOrder()
-      nodes[index].timers[slot].due = now.microseconds
-      nodes[index].timers[slot].order = order
-      nodes[index].timers[slot].queuedTime = now.microseconds
-      nodes[index].timers[slot].queuedOrder = order
-      return push(.timer, index: index << 16 | slot, at: now.microseconds, order: order)
+      let sequence = nextOrder()
+      nodes[node].timers[timerIndex].due = now.microseconds
+      nodes[node].timers[timerIndex].order = sequence
+      nodes[node].timers[timerIndex].queuedTime = now.microseconds
+      nodes[node].timers[timerIndex].queuedOrder = sequence
+      push(.timer, index: node << 16 | timerIndex, at: now.microseconds, order: sequence)
+      return
     }
   }
 
@@ -190,17 +203,17 @@ extension Core {
 
   // MARK: Messages
 
-  /// The slot of a message in `flights`; nil if the message is not sent yet.
+  /// Returns a message's slot in `inFlight`, or nil if it hasn't been sent yet.
   ///
-  /// - Throws: `CommandError` if the message is not under way any more, or cannot exist.
+  /// - Throws: `CommandError` if the message is no longer in flight or can never exist.
   private func find(_ name: MessageName) throws(CommandError) -> Int? {
     guard let kind = kinds.firstIndex(of: name.kind) else {
       throw .unknownKind(name.kind, known: kinds)
     }
     if name.from == name.to { throw .sameNode(name.from) }
-    for (index, flight) in flights.enumerated()
-    where flight.isUnderWay && self.name(of: flight) == name {
-      return index
+    for (slot, message) in flights.enumerated()
+    where message.isUnderWay && self.name(of: message) == name {
+      return slot
     }
     if name.copy == nil, name.number > sent(kind: kind, from: name.from.index, to: name.to.index) {
       return nil
@@ -212,22 +225,22 @@ extension Core {
     kind < sentKinds ? sentCounts[(from * endpointCount + to) * sentKinds + kind] : 0
   }
 
-  /// Carries out the faults that waited for a message to be sent.
-  mutating func applyDeferredFaults(to index: Int) {
-    let name = name(of: flights[index])
-    let matching = deferredFaults.filter { $0.name == name }
+  /// Applies any faults that were waiting for this message to be sent.
+  mutating func applyDeferredFaults(to slot: Int) {
+    let name = name(of: flights[slot])
+    let faults = deferredFaults.filter { $0.name == name }
     deferredFaults.removeAll { $0.name == name }
-    for command in matching {
-      let hadEffect = flights[index].state != .free && act(command.fault, on: index)
-      if !hadEffect { trace.redundantCommands.append(command.record) }
+    for deferred in faults {
+      let hadEffect = flights[slot].state != .free && act(deferred.fault, on: slot)
+      if !hadEffect { trace.redundantCommands.append(deferred.record) }
     }
   }
 
-  /// Refuses the faults that waited for a message to be sent, because the message was lost at once.
+  /// Refuses any faults that were waiting for this message, because it was lost as soon as it was sent.
   mutating func forgetDeferredFaults(_ message: SentMessage) {
     let name = name(of: message)
-    for command in deferredFaults where command.name == name {
-      record(.fault(command.fault), by: .script)
+    for deferred in deferredFaults where deferred.name == name {
+      record(.fault(deferred.fault), by: .script)
       recordRefusal(.notInFlight(name))
     }
     deferredFaults.removeAll { $0.name == name }
@@ -235,16 +248,16 @@ extension Core {
 
   /// Applies a fault to a message in flight. Returns false if that changes nothing.
   @discardableResult
-  private mutating func act(_ fault: Fault, on index: Int) -> Bool {
+  private mutating func act(_ fault: Fault, on slot: Int) -> Bool {
     switch fault {
-    case .drop: lose(index, .dropped)
-    case .duplicate: duplicate(index)
-    case .hold where flights[index].state != .held: hold(index)
-    case .release where flights[index].state == .held: proceed(index)
-    case .corrupt where !flights[index].isCorrupt: corrupt(index)
+    case .drop: lose(slot, .dropped)
+    case .duplicate: duplicate(slot)
+    case .hold where flights[slot].state != .held: hold(slot)
+    case .release where flights[slot].state == .held: proceed(slot)
+    case .corrupt where !flights[slot].isCorrupt: corrupt(slot)
     case .deliver:
       deliveries.append(UInt32(truncatingIfNeeded: trace.messages.count))
-      handOver(index)
+      handOver(slot)
     default: return false
     }
     return true

@@ -1,22 +1,23 @@
-/// Finds lost writes and stale reads in the operations of the clients, with the knowledge of all nodes.
+/// Detects lost writes and stale reads in the history of client operations.
 ///
-/// An acknowledged write is lost if the system would serve neither this write nor one that may have
-/// overwritten it. A read is stale if it misses a write to its key that was acknowledged before the read
-/// began.
+/// An acknowledged write is *lost* if the system would serve neither it nor any write that could have
+/// overwritten it. A read is *stale* if it misses a write to its key that was acknowledged before the read
+/// started.
 extension Core {
-  // MARK: As operations begin and end
+  // MARK: Tracking operations
 
   mutating func begin(_ operation: Operation) {
     operations.append(operation)
     index.append(operation)
-    // A write that begins at the instant at which a read returned overlaps the read.
+    // A write that starts at the very instant a read returned still counts as concurrent with it.
     if schema.keepsOnlyLastWrite, operation.effect == .write {
       judgeReads(overlapping: operation, since: now)
     }
   }
 
-  /// Updates the index, and judges reads again, when an operation has ended or its client has crashed. The
-  /// status of the operation is no longer `pending`.
+  /// Updates the index and rechecks any affected reads, after an operation ends or its client crashes.
+  ///
+  /// - Precondition: The operation's status is no longer `pending`.
   mutating func close(_ number: Int) {
     let operation = operations[number]
     index.close(operation)
@@ -24,8 +25,7 @@ extension Core {
     case (.read, .ok): judge(operation)
     case (.write, .ok): judgeReads(overlapping: operation, since: now)
     case (.write, .refused) where schema.keepsOnlyLastWrite:
-      // The write had no effect. As long as this was unknown, reads that returned its value did not count as
-      // stale.
+      // We now know that the write had no effect, so it no longer excuses reads that returned its value.
       judgeReads(overlapping: operation, since: operation.invoked)
     default: break
     }
@@ -36,14 +36,14 @@ extension Core {
     if key >= 0 { index.mark(read.number, stale: isStale(read, of: index.keys[key])) }
   }
 
-  /// Judges the reads of the same key again that returned at `time` or later.
+  /// Rechecks the reads of the write's key that returned at or after `time`.
   private mutating func judgeReads(overlapping write: Operation, since time: Instant) {
     let key = Int(index.entries[write.number].key)
     guard key >= 0, index.keys[key].read >= 0, index.keys[key].answered >= time else { return }
     var number = Int(index.keys[key].read)
     while number >= 0 {
       let read = operations[number]
-      guard let returned = read.returned, returned >= time else { return }
+      guard let returnTime = read.returned, returnTime >= time else { return }
       judge(read)
       number = Int(index.entries[number].previous)
     }
@@ -52,129 +52,137 @@ extension Core {
   // MARK: Stale reads
 
   private func isStale(_ read: Operation, of key: OperationIndex.Key) -> Bool {
-    var place = key.acknowledgement
-    while place >= 0, index.acknowledgements[place].returned > read.invoked {
-      place = index.acknowledgements[place].previous
+    var ackIndex = key.acknowledgement
+    while ackIndex >= 0, index.acknowledgements[ackIndex].returned > read.invoked {
+      ackIndex = index.acknowledgements[ackIndex].previous
     }
-    guard place >= 0, let returned = read.returned else { return false }
-    guard schema.keepsOnlyLastWrite else { return misses(read.output, acknowledgedUpTo: place) }
-    let latest = index.acknowledgements[place].latest
-    return !isCurrent(read.output, of: key, overwrittenBefore: latest, until: returned)
+    guard ackIndex >= 0, let returnTime = read.returned else { return false }
+    guard schema.keepsOnlyLastWrite else { return misses(read.output, acknowledgedUpTo: ackIndex) }
+    let cutoff = index.acknowledgements[ackIndex].latest
+    return !isCurrent(read.output, of: key, overwrittenBefore: cutoff, until: returnTime)
   }
 
-  /// Whether a read could return this value: a write that began by `end` wrote it, and was not overwritten.
+  /// Returns whether a read that ended at `end` could legitimately return `value`, because a write that had
+  /// started by then wrote it and hadn't been overwritten.
   ///
-  /// - Parameter latest: when the latest write began that the reader must see. It has overwritten every write
-  ///   that returned before this instant.
+  /// `cutoff` is the start of the latest write that the read must observe. That write overwrites every write
+  /// that returned before it started.
   private func isCurrent(
-    _ value: Value?, of key: OperationIndex.Key, overwrittenBefore latest: Instant, until end: Instant
+    _ value: Value?, of key: OperationIndex.Key, overwrittenBefore cutoff: Instant, until end: Instant
   ) -> Bool {
-    var place = key.acknowledgement
-    while place >= 0 {
-      let write = index.acknowledgements[place]
-      if write.returned < latest { break }
+    var ackIndex = key.acknowledgement
+    while ackIndex >= 0 {
+      let write = index.acknowledgements[ackIndex]
+      if write.returned < cutoff { break }
       if write.invoked <= end, write.input == value { return true }
-      place = write.previous
+      ackIndex = write.previous
     }
     return contains(of: key) { $0.invoked <= end && $0.input == value }
   }
 
-  /// Whether the condition holds for a write to the key whose outcome is unknown, so that it may take effect.
-  private func contains(of key: OperationIndex.Key, where condition: (Operation) -> Bool) -> Bool {
+  /// Returns whether any write to the key with a pending or unknown outcome satisfies the predicate.
+  private func contains(of key: OperationIndex.Key, where predicate: (Operation) -> Bool) -> Bool {
     var number = Int(key.write)
     while number >= 0 {
       let entry = index.entries[number]
-      if entry.state == .pending || entry.state == .open, condition(operations[number]) { return true }
+      if entry.state == .pending || entry.state == .open, predicate(operations[number]) { return true }
       number = Int(entry.previous)
     }
     return false
   }
 
-  /// Whether a list lacks one of the acknowledged writes up to the one at `place`.
+  /// Returns whether a list-valued read lacks any write to its key, up to the given acknowledgment.
   ///
-  /// The list usually has the writes in the order of their acknowledgements. So the search begins at its end,
-  /// and looks at the whole list only if the next write is not found there.
-  private func misses(_ output: Value?, acknowledgedUpTo place: Int) -> Bool {
-    guard case .list(let seen)? = output else { return true }
-    var rest = seen[...]
-    var known: Set<Value>?
-    var place = place
-    while place >= 0 {
-      let write = index.acknowledgements[place]
-      place = write.previous
+  /// The list is usually in acknowledgment order, so this walks both backward in step, and only builds a set
+  /// if that fails.
+  private func misses(_ output: Value?, acknowledgedUpTo lastAckIndex: Int) -> Bool {
+    guard case .list(let values)? = output else { return true }
+    var unmatched = values[...]
+    var cachedSet: Set<Value>?
+    var ackIndex = lastAckIndex
+    while ackIndex >= 0 {
+      let write = index.acknowledgements[ackIndex]
+      ackIndex = write.previous
       guard let input = write.input else { continue }
-      while let last = rest.last, last != input { rest.removeLast() }
-      if !rest.isEmpty {
-        rest.removeLast()
+      while let last = unmatched.last, last != input { unmatched.removeLast() }
+      if !unmatched.isEmpty {
+        unmatched.removeLast()
         continue
       }
-      let all = known ?? Set(seen)
-      known = all
-      if !all.contains(input) { return true }
+      let valueSet = cachedSet ?? Set(values)
+      cachedSet = valueSet
+      if !valueSet.contains(input) { return true }
     }
     return false
   }
 
   // MARK: Lost writes
 
-  /// The numbers of the acknowledged writes that are lost now, in ascending order.
+  /// Returns the operation numbers of the acknowledged writes that are currently lost, in ascending order.
   ///
-  /// - Parameter held: returns the writes that the system would serve. It is not called if no write was
-  ///   acknowledged.
-  func lostWrites(_ held: () -> SurvivingWrites) -> [Int] {
+  /// - Parameter survivingWrites: Returns the writes that the system would still serve. It's only called if
+  ///   some write has been acknowledged.
+  func lostWrites(_ survivingWrites: () -> SurvivingWrites) -> [Int] {
     guard !index.acknowledgements.isEmpty else { return [] }
-    let held = SurvivingWriteIndex(held(), count: operations.count)
+    let survivors = SurvivingWriteIndex(survivingWrites(), count: operations.count)
     guard schema.keepsOnlyLastWrite else {
       var lost: [Int] = []
       for number in 0..<index.entries.count {
         let entry = index.entries[number]
         guard entry.state == .acknowledged, entry.isWrite, entry.key >= 0 else { continue }
-        if !held.contains(number, of: operations) { lost.append(number) }
+        if !survivors.contains(number, of: operations) { lost.append(number) }
       }
       return lost
     }
     var lost: [Int] = []
-    for key in index.keys { lost += lostWrites(of: key, held) }
+    for key in index.keys { lost += lostWrites(of: key, survivors) }
     return lost.sorted()
   }
 
-  /// The lost writes of one key.
+  /// Returns the lost writes to one key.
   ///
-  /// A write that is held may have taken effect as late as its return. So it may have overwritten every write
-  /// that began before its return, and the search stops at the last acknowledged write that is held.
-  private func lostWrites(of key: OperationIndex.Key, _ held: SurvivingWriteIndex) -> [Int] {
-    var missing: [OperationIndex.Acknowledgement] = []
-    var place = key.acknowledgement
-    while place >= 0 {
-      let write = index.acknowledgements[place]
-      if held.contains(write.number, of: operations) {
-        missing.removeAll { $0.invoked <= write.returned }
+  /// A surviving write may have taken effect at any time until it returned, so it may have overwritten every
+  /// write that started before then. The search therefore stops at the latest acknowledged write that
+  /// survives.
+  private func lostWrites(of key: OperationIndex.Key, _ survivors: SurvivingWriteIndex) -> [Int] {
+    var missingWrites: [OperationIndex.Acknowledgement] = []
+    var ackIndex = key.acknowledgement
+    while ackIndex >= 0 {
+      let write = index.acknowledgements[ackIndex]
+      if survivors.contains(write.number, of: operations) {
+        missingWrites.removeAll { $0.invoked <= write.returned }
         break
       }
-      missing.append(write)
-      place = write.previous
+      missingWrites.append(write)
+      ackIndex = write.previous
     }
-    if missing.isEmpty || contains(of: key, where: { held.contains($0) }) { return [] }
-    return missing.map(\.number)
+    if missingWrites.isEmpty || contains(of: key, where: { survivors.contains($0) }) { return [] }
+    return missingWrites.map(\.number)
   }
 }
 
-/// The writes that a state holds, in a form that is fast to query for many writes.
+/// `SurvivingWrites` in a form that's fast to query repeatedly.
 private struct SurvivingWriteIndex {
-  /// For each operation, by its number, whether the state holds it. Only used if `matches` is nil.
+  /// Whether each write survives, indexed by operation number. Only used if `predicate` is nil.
   private var numbers: [Bool] = []
   private var matches: ((Operation) -> Bool)?
 
-  init(_ held: SurvivingWrites, count: Int) {
-    switch held {
-    case .writes(let matches): self.matches = matches
-    case .numbers(let held):
+  init(_ writes: SurvivingWrites, count: Int) {
+    switch writes {
+    case .writes(let isSurvivor): matches = isSurvivor
+    case .numbers(let survivors):
       numbers = Array(repeating: false, count: count)
-      for number in held where numbers.indices.contains(number) { numbers[number] = true }
+      for number in survivors where numbers.indices.contains(number) { numbers[number] = true }
     }
   }
-  func contains(_ write: Operation) -> Bool { matches.map { $0(write) } ?? numbers[write.number] }
+
+  func contains(_ write: Operation) -> Bool {
+    if let isSurvivor = matches { return isSurvivor(write) }
+    return numbers[write.number]
+  }
+
   func contains(_ number: Int, of operations: ChunkedArray<Operation>) -> Bool {
-    matches.map { $0(operations[number]) } ?? numbers[number]
+    if let isSurvivor = matches { return isSurvivor(operations[number]) }
+    return numbers[number]
   }
 }

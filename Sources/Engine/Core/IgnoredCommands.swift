@@ -1,8 +1,8 @@
 /// Finds the commands that had no effect.
 extension Core {
-  /// Whether a valid command asks for what is already the case.
+  /// Returns whether a valid command would leave everything as it already is.
   ///
-  /// - Parameter setting: returns the current value of one of the system's settings.
+  /// - Parameter setting: Returns the current value of one of the system's settings.
   func isRedundant(_ command: Command, setting: (String) -> Value?) -> Bool {
     switch command {
     case .call: return false
@@ -15,23 +15,23 @@ extension Core {
   }
 
   private func isRedundant(_ fault: Fault) -> Bool {
-    var changed = network
+    var trial = network
     switch fault {
-    case .partition(let sides): changed.partition(sides)
-    case .cut(let set, let kind): changed.cut(set, kind: kind.flatMap(kinds.firstIndex))
-    case .mend(let set, let kind): changed.mend(set, kind: kind.flatMap(kinds.firstIndex))
-    case .link(let set, let change) where now > .zero: changed.change(set, change, asScenario: false)
+    case .partition(let sides): trial.partition(sides)
+    case .cut(let set, let kind): trial.cut(set, kind: kind.flatMap(kinds.firstIndex))
+    case .mend(let set, let kind): trial.mend(set, kind: kind.flatMap(kinds.firstIndex))
+    case .link(let set, let change) where now > .zero: trial.change(set, change, asScenario: false)
     case .heal: return network.isUsual
-    case .slow(let id, let times): return nodes[id.index].slowness == times
-    case .clog(_, let length): return length == .zero && network.clogs.isEmpty
+    case .slow(let id, let factor): return nodes[id.index].slowness == factor
+    case .clog(_, let duration): return duration == .zero && network.clogs.isEmpty
     case .clock(let id, let jump, let drift):
       return (jump ?? .zero) == .zero && (drift == nil || drift == clocks[id.index].driftPPM)
     default: return false
     }
-    return changed.hasSameLinks(as: network)
+    return trial.hasSameLinks(as: network)
   }
 
-  /// The commands that have had no effect so far, in the order in which they were given.
+  /// The commands that have had no effect so far, oldest first.
   var ignoredCommands: [IgnoredCommand] {
     var reasons: [Int: IgnoredCommand.Reason] = [:]
     for record in trace.redundantCommands { reasons[record] = .redundant }

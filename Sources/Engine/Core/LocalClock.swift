@@ -1,63 +1,75 @@
-/// The clock of a node or client. It can be wrong, run too fast or too slow, and be corrected by its node.
+/// The physical clock of a node or client, which can be offset from true time and can run fast or slow.
 ///
-/// The crystal of the clock drifts by `driftPPM`, which a fault sets. A node corrects its clock in one of two
-/// ways. A step changes it at once. A slew adds or removes a given time little by little, as adjtime(2) does,
-/// in addition to the drift.
+/// Faults make the clock jump, or make its oscillator drift by `driftPPM`. A node can correct it in two ways:
+/// a *step* changes it instantly, and a *slew* applies the change gradually on top of the drift, like
+/// adjtime(2).
 ///
-/// Timers run on the crystal. The delay of a timer is converted to true time once, when the timer is set: at
-/// a drift of r ppm, a timer of 1 s goes off after 1 s / (1 + r / 1,000,000) of true time. A running timer
-/// keeps the instant at which it is due, whatever happens to the clock. A changed drift counts from the next
-/// time that the timer is set. The timers of real nodes are similar: they run on a monotonic clock, which
-/// nobody can set.
+/// Timers follow the oscillator, like a real monotonic clock, so jumps and corrections don't affect them. A
+/// timer's delay is converted to true time once, when it's set: at a drift of r ppm, a 1 s timer fires after
+/// `1 / (1 + r / 1,000,000)` s. A change in drift only affects timers that are set afterward.
 public struct LocalClock: Equatable, Sendable {
-  /// The sum of all jumps and corrections, in microseconds, without the last slew. It is positive if the
-  /// clock is ahead of true time.
+  /// The sum of all jumps and corrections except the latest slew, in microseconds. Positive means ahead.
   private var offset: Int64 = 0
-  /// How many microseconds the crystal had gained when the drift was last set, and when that was.
+  /// How many microseconds the oscillator had gained by `driftStart`.
   private var gained: Int64 = 0
+  /// When the drift last changed, in microseconds.
   private var since: Int64 = 0
-  /// How many microseconds the crystal gains in each second of true time.
+  /// How many microseconds the oscillator gains per second of true time.
   public private(set) var driftPPM = 0
-  /// The last slew: its whole size in microseconds, when it began, and how many microseconds it adds in each
-  /// second. The size and the rate are 0 if there was none.
+  /// The total size of the latest slew in microseconds, or 0 if there is none.
   private var slew: Int64 = 0
+  /// When the latest slew started, in microseconds.
   private var slewing: Int64 = 0
+  /// How many microseconds the latest slew adds per second, or 0 if there is none.
   private var slewPPM = 0
 
+  /// Creates a clock that shows true time.
   public init() {}
+
+  /// Returns how far the clock is ahead of true time. The result is negative if it's behind.
   public func error(at now: Instant) -> Duration { .microseconds(errorMicroseconds(at: now)) }
+
+  /// Returns what the clock shows at the given true time.
   public func reading(at now: Instant) -> Instant {
     Instant(microseconds: now.microseconds + errorMicroseconds(at: now))
   }
-  /// How many microseconds the current slew adds in each second; 0 if none is running.
+
+  /// Returns how many microseconds the current slew adds per second, or 0 if none is in progress.
   public func slewRatePPM(at now: Instant) -> Int { slewed(at: now.microseconds) == slew ? 0 : slewPPM }
 
-  /// The time that the crystal has counted since the start of the run, without jumps and corrections.
+  /// Returns the monotonic time, which includes drift but not jumps or corrections.
   func counted(at now: Instant) -> Instant {
     Instant(microseconds: now.microseconds + drifted(at: now.microseconds))
   }
+
   private func errorMicroseconds(at now: Instant) -> Int64 {
     offset + drifted(at: now.microseconds) + slewed(at: now.microseconds)
   }
+
   private func drifted(at now: Int64) -> Int64 { gained + (now - since) * Int64(driftPPM) / 1_000_000 }
+
   private func slewed(at now: Int64) -> Int64 {
-    let done = (now - slewing) * Int64(slewPPM) / 1_000_000
-    return slew < 0 ? max(slew, done) : min(slew, done)
+    let progress = (now - slewing) * Int64(slewPPM) / 1_000_000
+    return slew < 0 ? max(slew, progress) : min(slew, progress)
   }
-  /// Converts a delay on the crystal to true time, both in microseconds. A positive delay stays at least 1.
-  func trueDelay(of local: Int64) -> Int64 {
-    if driftPPM == 0 { return local }
-    let scaled = local.multipliedReportingOverflow(by: 1_000_000)
-    guard !scaled.overflow else { return local }
-    return max(min(1, local), scaled.partialValue / Int64(1_000_000 + driftPPM))
+
+  /// Converts a delay from this clock to true time, in microseconds. A positive delay never rounds to 0.
+  func trueDelay(of localDelay: Int64) -> Int64 {
+    if driftPPM == 0 { return localDelay }
+    let scaled = localDelay.multipliedReportingOverflow(by: 1_000_000)
+    guard !scaled.overflow else { return localDelay }
+    return max(min(1, localDelay), scaled.partialValue / Int64(1_000_000 + driftPPM))
   }
+
   mutating func jump(by step: Duration) { offset += step.inMicroseconds }
+
   mutating func setDrift(ppm: Int, at now: Instant) {
     gained = drifted(at: now.microseconds)
     since = now.microseconds
     driftPPM = ppm
   }
-  /// Applies a correction by the node. If a slew is still running, the rest of it is dropped.
+
+  /// Applies a node's correction, abandoning the rest of any slew in progress.
   mutating func correct(_ correction: ClockCorrection, at now: Instant) {
     offset += slewed(at: now.microseconds)
     slew = 0
@@ -65,21 +77,20 @@ public struct LocalClock: Equatable, Sendable {
     slewPPM = 0
     switch correction {
     case .step(let step): jump(by: step)
-    case .slew(let whole, let ppm):
-      slew = whole.inMicroseconds
-      slewPPM = slew < 0 ? -ppm : slew > 0 ? ppm : 0
+    case .slew(let total, let ppm):
+      slew = total.inMicroseconds
+      slewPPM = Int(slew.signum()) * ppm
     }
   }
 }
 
-/// The clocks of all nodes and clients. It allocates them when the first one is changed, because most runs
-/// change none.
+/// The physical clocks of all endpoints. Most runs never change a clock, so they're allocated lazily.
 struct LocalClocks: Sendable {
   private let count: Int
   private var clocks: [LocalClock] = []
 
   init(count: Int) { self.count = count }
-  /// Whether no clock was ever changed, so that all clocks show the true time.
+  /// Whether every clock is still untouched, and therefore shows true time.
   @inline(__always) var showTrueTime: Bool { clocks.isEmpty }
 
   subscript(index: Int) -> LocalClock {
@@ -97,11 +108,12 @@ enum ClockCorrection: Sendable {
   case slew(Duration, ppm: Int)
 }
 
-/// A change of a node's clock, by a command or by the node: from `instant` on, its clock is `clock`.
+/// Records that a command or the node itself changed a node's clock.
 public struct ClockChange: Equatable, Sendable {
   public let instant: Instant
   public let node: NodeID
+  /// The state of the clock from `instant` on.
   public let clock: LocalClock
-  /// Whether the node itself changed its clock.
+  /// Whether the node made the change, as opposed to a command.
   public let isCorrection: Bool
 }

@@ -1,19 +1,18 @@
-/// The Lamport and vector clocks of all nodes and clients. The engine keeps them for every system. Nodes
-/// cannot read them.
+/// The Lamport and vector clocks of all endpoints. The engine maintains them, and nodes can't read them.
 ///
-/// The clocks count these events: the start of a node, a received message, a fired timer, a served request, a
-/// client's timeout, and each sent message. A message carries the stamp of its send event. Crashes, lost
-/// messages, cuts and notes do not count. The clocks keep their values when a node restarts.
+/// A clock ticks when its endpoint starts, sends or receives a message, handles a timer, serves a request or
+/// times out. It doesn't tick for crashes, lost messages, cuts or notes, and it keeps its value across
+/// restarts. Each message carries the timestamp of its send event.
 ///
 /// Sources: Lamport 1978 (Lamport clocks, rules IR1 and IR2); Fidge 1988 and Mattern 1989 (vector clocks).
 struct LogicalClocks: Sendable {
-  /// The maximum number of endpoints for which vector clocks are kept. With more, they would cost more than
-  /// the rest of the run.
+  /// The most endpoints for which we maintain vector clocks. Beyond that, they'd dominate the cost of a run.
   static let vectorLimit = 32
   private let count: Int
   private(set) var lamport: UniqueBuffer<UInt32>
+  /// Each endpoint's vector clock, as the rows of a `count` × `count` matrix.
   private var vectors: UniqueBuffer<UInt32>
-  /// The vector stamps of the messages under way. The stamp in the slot `flight` begins at `flight * count`.
+  /// The vector timestamps of the messages in flight, with one row of `count` entries per slot.
   private var carried = UniqueBuffer<UInt32>(capacity: 64)
   private let hasVectors: Bool
 
@@ -23,53 +22,65 @@ struct LogicalClocks: Sendable {
     lamport = UniqueBuffer(repeating: 0, count: count)
     vectors = UniqueBuffer(repeating: 0, count: hasVectors ? count * count : 0)
   }
+
+  /// Returns an endpoint's vector clock, or an empty array if the run exceeds `vectorLimit`.
   func vector(of index: Int) -> [Int] {
     hasVectors ? (index * count..<(index + 1) * count).map { Int(vectors[$0]) } : []
   }
+
   mutating func setExclusive(_ isExclusive: Bool) {
     lamport.setExclusive(isExclusive)
     vectors.setExclusive(isExclusive)
     carried.setExclusive(isExclusive)
   }
+
   @inline(__always)
   mutating func tick(_ index: Int) {
     lamport[index] &+= 1
     if hasVectors { vectors[index &* count &+ index] &+= 1 }
   }
-  /// Stores the vector stamp of a message that the endpoint `index` sends. `tick` must come first.
+
+  /// Attaches the sender's vector timestamp to the message in a slot. Call `tick` first.
   @inline(__always)
-  mutating func stamp(flight: Int, from index: Int) {
-    if hasVectors { carry(flight, vectorOf: index) }
+  mutating func stamp(flight: Int, from sender: Int) {
+    if hasVectors { carry(flight, vectorOf: sender) }
   }
+
   @inline(__always)
-  private mutating func carry(_ flight: Int, vectorOf index: Int) {
-    makeRoom(for: flight)
-    let own = index &* count
-    let its = flight &* count
-    carried.overwrite(from: its, with: vectors, from: own, count: count)
+  private mutating func carry(_ slot: Int, vectorOf sender: Int) {
+    makeRoom(for: slot)
+    let clockStart = sender &* count
+    let messageStart = slot &* count
+    carried.overwrite(from: messageStart, with: vectors, from: clockStart, count: count)
   }
-  mutating func copyStamp(from flight: Int, to copy: Int) {
+
+  mutating func copyStamp(from slot: Int, to copySlot: Int) {
     guard hasVectors else { return }
-    makeRoom(for: copy)
-    for entry in 0..<count { carried[copy * count + entry] = carried[flight * count + entry] }
+    makeRoom(for: copySlot)
+    for entry in 0..<count { carried[copySlot * count + entry] = carried[slot * count + entry] }
   }
+
   @inline(__always)
-  private mutating func makeRoom(for flight: Int) {
-    if carried.count < (flight &+ 1) &* count { grow(to: (flight + 1) * count) }
+  private mutating func makeRoom(for slot: Int) {
+    if carried.count < (slot &+ 1) &* count { grow(to: (slot + 1) * count) }
   }
+
   private mutating func grow(to size: Int) {
     while carried.count < size { carried.append(0) }
   }
+
+  /// Merges a message's timestamps into the receiver's clocks, and ticks them.
   @inline(__always)
-  mutating func receive(_ index: Int, flight: Int, lamport stamp: UInt32) {
-    lamport[index] = max(lamport[index], stamp) &+ 1  // IR2: later than both
-    if hasVectors { merge(flight, into: index) }
+  mutating func receive(_ receiver: Int, flight: Int, lamport timestamp: UInt32) {
+    lamport[receiver] = max(lamport[receiver], timestamp) &+ 1  // IR2: later than both
+    if hasVectors { merge(flight, into: receiver) }
   }
+
   @inline(__always)
-  private mutating func merge(_ flight: Int, into index: Int) {
-    let own = index &* count
-    let its = flight &* count
-    vectors.raise(from: own, to: carried, from: its, count: count)
-    vectors[own &+ index] &+= 1
+  private mutating func merge(_ slot: Int, into receiver: Int) {
+    let clockStart = receiver &* count
+    let messageStart = slot &* count
+    vectors.raise(from: clockStart, to: carried, from: messageStart, count: count)
+    vectors[clockStart &+ receiver] &+= 1
   }
 }

@@ -1,24 +1,24 @@
-/// The memory that a run takes, estimated from how many elements it holds. A run that has grown to `most`
-/// stops.
+/// Tracks a run's estimated memory use, and stops the run when it exceeds `maxBytes`.
 ///
-/// The estimate counts elements, not what the allocator gives out. So a run stops at the same event on every
+/// The estimate counts elements instead of asking the allocator, so a run stops at the same event on every
 /// machine.
 struct MemoryUse: Sendable {
-  /// The most bytes of a run. Some screens show two runs, and each has snapshots besides.
+  /// The limit for one run. It leaves headroom for screens that show two runs, each with its snapshots.
   static let most = 160_000_000
-  /// How many times a run's changing state counts toward `most`. Snapshots share the trace, but the state
+
+  /// How many times a run's mutable state counts toward `maxBytes`. Snapshots share the trace, but the state
   /// (nodes, queued events, messages in flight) is copied: besides the live run there's always a recent
   /// snapshot, the copy that a key press works on, and the old buffer of an array that is growing.
   static let stateCopies = 4
 
-  /// The number of events after which the run is measured again.
+  /// The event count at which to take the next measurement.
   private(set) var nextCheck: Int
-  /// The least number of events between two measurements. It grows with the number of nodes, because looking
-  /// at one node takes as long as some dozens of events.
+  /// The minimum number of events between measurements. It scales with the number of nodes, because measuring
+  /// one node takes as long as dozens of events.
   private let leastGap: Int
-  /// What the nodes take. A snapshot has a copy of it.
+  /// The size of the nodes and their disks at the last measurement.
   private(set) var nodes = 0
-  /// When the run stopped because it had become too large; nil if it has not.
+  /// When the run hit the limit, or nil if it hasn't.
   private(set) var stop: Instant?
 
   init(nodeCount: Int) {
@@ -26,29 +26,33 @@ struct MemoryUse: Sendable {
     nextCheck = leastGap
   }
 
-  mutating func note(nodes: Int, total: Int, after events: Int, at now: Instant) {
+  /// Records a measurement and schedules the next one.
+  mutating func note(nodes: Int, total: Int, after eventCount: Int, at now: Instant) {
     self.nodes = nodes
-    nextCheck = events + max(leastGap, events / 8)
+    nextCheck = eventCount + max(leastGap, eventCount / 8)
     if total > Self.most { stop = now }
   }
 }
 
 extension Core {
-  /// Measures the run.
+  /// Estimates the run's memory use, and stops the run if it's over the limit.
   ///
-  /// - Parameter contents: the estimated bytes of the messages between nodes.
+  /// - Parameters:
+  ///   - processes: The state and disk of each node.
+  ///   - messageBytes: The estimated size of the contents of all messages between nodes.
   mutating func checkMemory(nodes processes: [Any], contents: Int) {
-    let nodes = processes.reduce(0) { $0 + bytesOutside(of: $1) }
-    let shared = trace.estimatedBytes + operations.estimatedBytes + contents
-    let total = shared + MemoryUse.stateCopies * (nodes + ownBytes)
-    memory.note(nodes: nodes, total: total, after: eventCount, at: now)
+    let nodeBytes = processes.reduce(0) { $0 + bytesOutside(of: $1) }
+    let sharedBytes = trace.estimatedBytes + operations.estimatedBytes + contents
+    let totalBytes = sharedBytes + MemoryUse.stateCopies * (nodeBytes + ownBytes)
+    memory.note(nodes: nodeBytes, total: totalBytes, after: eventCount, at: now)
   }
 
-  /// The bytes of which each snapshot has a copy of its own.
+  /// The size of the state that each snapshot has to copy, as opposed to share.
   var stateBytes: Int { memory.nodes + ownBytes }
+
   private var ownBytes: Int {
-    let flight = MemoryLayout<InFlightMessage>.stride + 4 * endpointCount
-    return queue.bytes + flights.count * flight + sentCounts.bytes
+    let bytesPerMessage = MemoryLayout<InFlightMessage>.stride + 4 * endpointCount
+    return queue.bytes + flights.count * bytesPerMessage + sentCounts.bytes
   }
 }
 
@@ -60,17 +64,17 @@ extension Trace {
 }
 
 extension ChunkedArray {
-  /// The bytes of the elements and of what they refer to.
+  /// The size of the elements, including the heap storage that they reference.
   var estimatedBytes: Int { bytes + bytesOutside(ofElements: self) }
 }
 
-/// Returns how many bytes a value takes in addition to its own size, such as the elements of its lists.
+/// Estimates the heap storage that a value references, such as the buffers of its arrays and strings.
 ///
-/// Swift has no such function. This one looks at all stored properties, but only at some elements of a long
-/// list.
+/// It uses reflection to visit every stored property, but only samples the elements of a long array.
 func bytesOutside(of value: Any) -> Int {
   func hasReferences<Content>(_: Content) -> Bool { !_isPOD(Content.self) }
   guard _openExistential(value, do: hasReferences) else { return 0 }
+  // A string of up to 15 bytes is stored inline. A longer one needs a buffer with a 32-byte header.
   if let text = value as? String { return text.utf8.count < 16 ? 0 : text.utf8.count + 32 }
   let mirror = Mirror(reflecting: value)
   switch mirror.displayStyle {
@@ -93,6 +97,7 @@ private func bytesOutside<Elements: Collection>(ofUnordered elements: Elements) 
   _isPOD(Elements.Element.self) ? 0 : elements.reduce(0) { $0 + bytesOutside(of: $1) }
 }
 
+/// Extrapolates from up to 16 evenly spaced elements.
 private func bytesOutside<List: RandomAccessCollection>(ofElements list: List) -> Int {
   let count = list.count
   let samples = min(count, 16)

@@ -1,4 +1,5 @@
-/// How a directed link behaves: its delay, and how often it loses, duplicates and reorders messages.
+/// A directed link's settings: its delay, and its rates of loss, duplication and reordering in parts per
+/// million.
 struct LinkRule: Equatable, Sendable {
   var delay: Delay
   var lossPPM = 0
@@ -18,30 +19,30 @@ struct Link: Sendable {
   var rule: LinkRule
   var isCut = false
   var isClogged = false
-  /// A quick test for cuts of single kinds. The bit `kind & 63` is set for each kind that is cut on the link,
-  /// so a set bit may also stand for another kind.
+  /// A quick filter for per-kind cuts. Bit `kind & 63` is set for each kind that's cut, so it can give false
+  /// positives.
   var cutKindMask: UInt64 = 0
 }
 
-/// A link that loses a message by chance, or delivers it once after a constant or uniform delay. Most links
-/// are like this, so messages take a shorter path through the code there.
+/// A link whose only effects are random loss and a constant or uniform delay. Most links qualify, so sending
+/// has a fast path for them.
 struct PlainLink: Sendable {
-  /// The shortest delay in microseconds, and the number of possible delays from it on. `count` is 0 if the
-  /// link does anything else.
+  /// The shortest delay, in microseconds.
   let least: Int64
+  /// The number of possible delays, one microsecond apart. It's 0 if the link doesn't qualify as plain.
   let count: Int64
   let lossPPM: Int
 
   init(_ link: Link) {
     let rule = link.rule
     lossPPM = rule.lossPPM
-    let doesMore =
+    let hasOtherFaults =
       link.isCut || link.isClogged || link.cutKindMask != 0 || rule.duplicatePPM > 0 || rule.reorderPPM > 0
     switch rule.delay {
-    case .constant(let delay) where !doesMore:
+    case .constant(let delay) where !hasOtherFaults:
       least = delay
       count = 1
-    case .uniform(let low, let high) where !doesMore:
+    case .uniform(let low, let high) where !hasOtherFaults:
       least = low
       count = high - low + 1
     default:
@@ -49,33 +50,36 @@ struct PlainLink: Sendable {
       count = 0
     }
   }
+
   @inline(__always)
-  func delay(_ chance: MessageRandomness) -> Int64 {
-    var delays = chance.stream(.delay)
-    return least &+ delays.below(count)
+  func delay(_ randomness: MessageRandomness) -> Int64 {
+    var random = randomness.stream(.delay)
+    return least &+ random.below(count)
   }
 }
 
-/// A cut of one kind of message, by its index, on one directed pair of endpoints.
+/// A cut that only blocks one kind of message on one directed link.
 private struct KindCut: Hashable, Sendable {
   let pair: Int
   let kind: Int
 }
 
-/// A directed pair of endpoints with a clog: messages that are sent there wait.
+/// A temporary stall on a directed link. Messages sent on it wait until the clog ends.
 struct Clog: Sendable {
+  /// The link, as `from * endpointCount + to`.
   let pair: Int
-  /// When the clog ends, in microseconds, and the order of the event that ends it.
+  /// When the clog ends, in microseconds.
   let until: Int64
+  /// The sequence number of the event that ends it.
   let order: UInt64
 }
 
-/// The random numbers for one message.
+/// The random numbers that decide one message's fate, with a separate stream for each purpose.
 ///
-/// They depend only on the seed of the run and the name of the message, and there is a stream for each
-/// purpose. So no other message, node or fault changes them, not even a cut that stops this message.
+/// They depend only on the run's seed and the message's name, so other messages and faults can't change them.
 struct MessageRandomness {
   private let key: UInt64
+
   fileprivate init(key: UInt64) { self.key = key }
 
   enum Purpose: UInt64 {
@@ -85,25 +89,29 @@ struct MessageRandomness {
     case reordering = 0xc0ac_29b7_c97c_50dd
     case corruption = 0x3f84_d5b5_b547_0917
   }
+
   @inline(__always)
   func stream(_ purpose: Purpose) -> SplitMix64 { SplitMix64(state: key ^ purpose.rawValue) }
+
   @inline(__always)
   func isLost(ppm: Int) -> Bool {
     guard ppm > 0 else { return false }
-    var losses = stream(.loss)
-    return losses.chance(ppm: ppm)
+    var random = stream(.loss)
+    return random.chance(ppm: ppm)
   }
-  /// A generator for purposes that need many random numbers.
+
+  /// Returns a full generator, for a purpose that needs many random numbers.
   func generator(_ purpose: Purpose) -> Random {
     var seeds = stream(purpose)
     return Random(state: (seeds.next(), seeds.next(), seeds.next(), seeds.next()))
   }
 }
 
-/// The random numbers for all messages of a run.
+/// Derives each message's `MessageRandomness` from the run's seed.
 struct MessageChances: Sendable {
-  /// Random numbers for the names of endpoints and of kinds of message. The key of a message combines them.
+  /// A random value for each endpoint, derived from its name.
   private let endpointSalts: UniqueBuffer<UInt64>
+  /// A random value for each kind of message, derived from its name.
   private let kindSalts: UniqueBuffer<UInt64>
 
   init(setup: Setup, kinds: [String]) {
@@ -119,33 +127,37 @@ struct MessageChances: Sendable {
   func chance(of message: SentMessage) -> MessageRandomness {
     let from = endpointSalts[Int(message.from)]
     let to = endpointSalts[Int(message.to)]
-    let ends = from ^ (to << 32 | to >> 32)
-    let place = UInt64(message.number) << 16 | UInt64(message.copy)
-    return MessageRandomness(key: SplitMix64.mix(ends &+ kindSalts[message.kind] &+ place &* SplitMix64.step))
+    let linkSalt = from ^ (to << 32 | to >> 32)
+    let serial = UInt64(message.number) << 16 | UInt64(message.copy)
+    return MessageRandomness(
+      key: SplitMix64.mix(linkSalt &+ kindSalts[message.kind] &+ serial &* SplitMix64.step))
   }
 }
 
 extension LinkRule {
-  func doubles(_ chance: MessageRandomness) -> Bool {
+  func doubles(_ randomness: MessageRandomness) -> Bool {
     guard duplicatePPM > 0 else { return false }
-    var duplicates = chance.stream(.duplication)
-    return duplicates.chance(ppm: duplicatePPM)
+    var random = randomness.stream(.duplication)
+    return random.chance(ppm: duplicatePPM)
   }
-  /// The delay of a message in microseconds. A reordered message takes up to three times the usual delay.
+
+  /// Returns a message's delay in microseconds. Reordering stretches it to as much as three times its base.
   @inline(__always)
-  func delay(_ chance: MessageRandomness) -> Int64 {
-    let usual = copyDelay(chance)
-    return reorderPPM > 0 ? reordered(usual, chance) : usual
+  func delay(_ randomness: MessageRandomness) -> Int64 {
+    let base = copyDelay(randomness)
+    return reorderPPM > 0 ? reordered(base, randomness) : base
   }
-  /// The delay without reordering, in microseconds. Copies always have such a delay.
-  func copyDelay(_ chance: MessageRandomness) -> Int64 {
-    var delays = chance.stream(.delay)
-    return delay.draw(from: &delays)
+
+  /// Returns the delay without reordering, in microseconds. Duplicates always use this.
+  func copyDelay(_ randomness: MessageRandomness) -> Int64 {
+    var random = randomness.stream(.delay)
+    return delay.draw(from: &random)
   }
-  private func reordered(_ usual: Int64, _ chance: MessageRandomness) -> Int64 {
-    var reorders = chance.stream(.reordering)
-    guard reorders.chance(ppm: reorderPPM) else { return usual }
-    return usual + reorders.microseconds(1, through: max(1, 2 * usual))
+
+  private func reordered(_ base: Int64, _ randomness: MessageRandomness) -> Int64 {
+    var random = randomness.stream(.reordering)
+    guard random.chance(ppm: reorderPPM) else { return base }
+    return base + random.microseconds(1, through: max(1, 2 * base))
   }
 }
 
@@ -159,8 +171,8 @@ extension Delay {
     }
   }
 
-  /// Draws from a distribution without an upper bound. The result is at most 1000 days, the longest time that
-  /// a text can name.
+  /// Samples a distribution that has no upper bound. The result is capped at 1,000 days, the longest duration
+  /// that a command can express.
   private func tailed(_ bits: UInt64) -> Int64 {
     let distribution: Distribution
     switch self {
@@ -176,33 +188,38 @@ extension Delay {
 }
 
 /// The links between all endpoints, and the faults on them.
+///
+/// A directed link is identified by its *pair* number, `from * endpointCount + to`.
 struct Network: Sendable {
   private let roster: Roster
   private let count: Int
-  /// The behaviour of all links between nodes that have none of their own.
+  /// The rule for every link without an override.
   private var usual: LinkRule
-  /// The behaviour of single links, by `from * count + to`.
+  /// The rules for individual links, keyed by pair.
   private var named: [Int: LinkRule] = [:]
-  /// `usual` and `named` as the scenario has them.
-  private var scenario: (usual: LinkRule, named: [Int: LinkRule])
+  /// The rules that the scenario set up, which `heal` restores.
+  private var scenario: (defaultRule: LinkRule, overrides: [Int: LinkRule])
   private var cuts: Set<Int> = []
   private var kindCuts: Set<KindCut> = []
   private(set) var clogs: [Clog] = []
-  /// The usual link, then the links that differ from it. `places` has the index of each directed pair's link.
+  /// The default link, followed by every link that differs from it. Derived by `rebuildLinks`.
   private var links: [Link]
   private var usualLink: PlainLink
-  /// Whether a cut or a partition stops messages anywhere.
+  /// Whether any cut or partition is in effect.
   private(set) var stopsAny = false
+  /// The index into `links` for each pair.
   private var places: [UInt32]
-  /// The sides of the current partition; empty if there is none. `masks` has each endpoint's sides as bits.
+  /// The sides of the current partition, or empty if there is none.
   private(set) var sides: [[NodeID]] = []
   private var isParted = false
-  /// Whether every link is as in the scenario, without cuts, partitions and clogs.
-  var isUsual: Bool {
-    !stopsAny && clogs.isEmpty && usual == scenario.usual && named == scenario.named
-  }
+  /// For each endpoint, a bit for each side that it's on.
   private var masks: [UInt64]
   let chances: MessageChances
+
+  /// Whether every link is as the scenario set it up, with no cuts, partitions or clogs.
+  var isUsual: Bool {
+    !stopsAny && clogs.isEmpty && usual == scenario.defaultRule && named == scenario.overrides
+  }
 
   init(setup: Setup, latency: Duration, kinds: [String]) {
     roster = setup.roster
@@ -213,11 +230,12 @@ struct Network: Sendable {
     places = Array(repeating: 0, count: count * count)
     masks = Array(repeating: 0, count: count)
     chances = MessageChances(setup: setup, kinds: kinds)
+    // Each client is 1 ms away from its nearest node.
     for (index, client) in setup.roster.clients.enumerated() {
-      guard let near = setup.roster.id(named: client.near)?.index else { continue }
-      let own = setup.roster.nodes.count + index
-      named[own * count + near] = LinkRule(delay: .constant(1_000))
-      named[near * count + own] = LinkRule(delay: .constant(1_000))
+      guard let nearest = setup.roster.id(named: client.near)?.index else { continue }
+      let endpoint = setup.roster.nodes.count + index
+      named[endpoint * count + nearest] = LinkRule(delay: .constant(1_000))
+      named[nearest * count + endpoint] = LinkRule(delay: .constant(1_000))
     }
     scenario = (usual, named)
     refresh()
@@ -230,16 +248,16 @@ struct Network: Sendable {
     links.count == 1 ? links[0] : links[Int(places[from &* count &+ to])]
   }
 
-  /// The link as a plain one; nil if it may do more than delay or lose a message.
+  /// Returns the link's fast-path form, or nil if it has to take the slow path.
   @inline(__always)
   func plainLink(from: Int, to: Int) -> PlainLink? {
     if isParted { return nil }
-    let place = links.count == 1 ? 0 : Int(places[from &* count &+ to])
-    let link = place == 0 ? usualLink : PlainLink(links[place])
+    let index = links.count == 1 ? 0 : Int(places[from &* count &+ to])
+    let link = index == 0 ? usualLink : PlainLink(links[index])
     return link.count > 0 ? link : nil
   }
 
-  /// Why the link stops a message now; nil if the message gets through.
+  /// Returns why the link is blocking a message, or nil if it can get through.
   @inline(__always)
   func block(from: Int, to: Int, _ link: Link, kind: @autoclosure () -> Int) -> LossReason? {
     if link.isCut { return .cut }
@@ -250,20 +268,28 @@ struct Network: Sendable {
   // MARK: Reading the state
 
   func rule(from: Int, to: Int) -> LinkRule { named[from * count + to] ?? usual }
+
   func isChanged(from: Int, to: Int) -> Bool {
     rule(from: from, to: to) != scenarioRule(from: from, to: to)
   }
-  func scenarioRule(from: Int, to: Int) -> LinkRule { scenario.named[from * count + to] ?? scenario.usual }
+
+  func scenarioRule(from: Int, to: Int) -> LinkRule {
+    scenario.overrides[from * count + to] ?? scenario.defaultRule
+  }
   func isCut(from: Int, to: Int) -> Bool { cuts.contains(from * count + to) }
+
   func isCut(from: Int, to: Int, kind: Int) -> Bool {
     kindCuts.contains(KindCut(pair: from * count + to, kind: kind))
   }
+
   func clog(from: Int, to: Int) -> Clog? { clogs.first { $0.pair == from * count + to } }
-  /// The endpoints of a directed pair, which is numbered `from * count + to`.
+
+  /// Returns the endpoints of a directed pair.
   func ends(of pair: Int) -> (from: Int, to: Int) { (pair / count, pair % count) }
+
   func isParted(from: Int, to: Int) -> Bool { isParted && masks[from] & masks[to] == 0 }
 
-  /// Whether two networks have the same link rules, cuts and partition. Clogs aren't compared.
+  /// Returns whether two networks have the same link rules, cuts and partition. Clogs aren't compared.
   func hasSameLinks(as other: Network) -> Bool {
     usual == other.usual && cuts == other.cuts && kindCuts == other.kindCuts
       && named.filter { $0.value != usual } == other.named.filter { $0.value != usual }
@@ -272,9 +298,7 @@ struct Network: Sendable {
 
   // MARK: Changing the state
 
-  /// Changes the behaviour of links.
-  ///
-  /// - Parameter asScenario: whether the change belongs to the scenario, so that `heal` keeps it.
+  /// Changes the rules of a set of links. If `asScenario` is true, the change survives `heal`.
   mutating func change(_ set: LinkSet, _ change: LinkChange, asScenario: Bool) {
     if case .all = set { usual.apply(change) }
     for pair in pairs(of: set) {
@@ -286,40 +310,56 @@ struct Network: Sendable {
     if asScenario { scenario = (usual, named) }
     refresh()
   }
-  /// Cuts links for all messages, or for one kind.
+
+  /// Cuts links for one kind of message, or for all messages if `kind` is nil.
   mutating func cut(_ set: LinkSet, kind: Int?) {
     for pair in pairs(of: set) {
-      if let kind { kindCuts.insert(KindCut(pair: pair, kind: kind)) } else { cuts.insert(pair) }
+      if let kind {
+        kindCuts.insert(KindCut(pair: pair, kind: kind))
+      } else {
+        cuts.insert(pair)
+      }
     }
     refresh()
   }
-  /// Ends the cuts of one kind of message, or all cuts if there is no kind.
+
+  /// Removes the links' cuts for one kind of message, or all of their cuts if `kind` is nil.
   mutating func mend(_ set: LinkSet, kind: Int?) {
-    let mended = Set(pairs(of: set))
-    if kind == nil { cuts.subtract(mended) }
-    kindCuts = kindCuts.filter { !mended.contains($0.pair) || (kind ?? $0.kind) != $0.kind }
+    let restoredPairs = Set(pairs(of: set))
+    if kind == nil { cuts.subtract(restoredPairs) }
+    kindCuts = kindCuts.filter { cut in
+      let isRestored = restoredPairs.contains(cut.pair) && (kind == nil || kind == cut.kind)
+      return !isRestored
+    }
     refresh()
   }
-  /// Adds clogs. They replace the clogs that their pairs had.
-  mutating func clog(_ new: [Clog]) {
-    let pairs = Set(new.map(\.pair))
-    clogs = clogs.filter { !pairs.contains($0.pair) } + new
+
+  /// Adds clogs, replacing any existing ones on the same links.
+  mutating func clog(_ newClogs: [Clog]) {
+    let pairs = Set(newClogs.map(\.pair))
+    clogs = clogs.filter { !pairs.contains($0.pair) } + newClogs
     refresh()
   }
+
   mutating func unclog(_ pair: Int) {
     clogs.removeAll { $0.pair == pair }
     refresh()
   }
-  /// Parts the endpoints into sides. Every endpoint must be on a side. One on two sides can talk to both.
+
+  /// Partitions the network. Every endpoint must be on a side, and one that's on two sides can reach both.
   mutating func partition(_ sides: [[NodeID]]) {
     self.sides = sides
     isParted = true
     stopsAny = true
     masks = Array(repeating: 0, count: count)
-    for (side, members) in sides.enumerated() { for id in members { masks[id.index] |= 1 << UInt64(side) } }
+    for (side, members) in sides.enumerated() {
+      for id in members { masks[id.index] |= 1 << UInt64(side) }
+    }
   }
+
   mutating func heal() {
-    (usual, named) = scenario
+    usual = scenario.defaultRule
+    named = scenario.overrides
     cuts = []
     kindCuts = []
     clogs = []
@@ -327,7 +367,8 @@ struct Network: Sendable {
     isParted = false
     refresh()
   }
-  /// The directed pairs of a set of links. `all` means the links between nodes, without those of clients.
+
+  /// Returns the directed pairs in a set of links. `.all` covers the links between nodes, but not to clients.
   func pairs(of set: LinkSet) -> [Int] {
     switch set {
     case .one(let from, let to): return [from.index * count + to.index]
@@ -337,21 +378,22 @@ struct Network: Sendable {
       return nodes.flatMap { a in nodes.filter { $0 != a }.map { a * count + $0 } }
     }
   }
-  /// Computes the links of all directed pairs again after a change.
+
+  /// Recomputes the lookup tables after a change.
   private mutating func refresh() {
     places = Array(repeating: 0, count: count * count)
     links = [Link(rule: usual)]
     usualLink = PlainLink(links[0])
     stopsAny = isParted || !cuts.isEmpty || !kindCuts.isEmpty
-    let clogged = Set(clogs.map(\.pair))
+    let cloggedPairs = Set(clogs.map(\.pair))
     var cutKindMasks: [Int: UInt64] = [:]
-    // The order does not matter, because the bits are combined.
+    // Iterating over a set is deterministic here, because OR is commutative.
     for cut in kindCuts { cutKindMasks[cut.pair, default: 0] |= 1 << UInt64(cut.kind & 63) }
-    for pair in Set(named.keys).union(cuts).union(clogged).union(cutKindMasks.keys).sorted() {
+    for pair in Set(named.keys).union(cuts).union(cloggedPairs).union(cutKindMasks.keys).sorted() {
       places[pair] = UInt32(links.count)
       links.append(
         Link(
-          rule: named[pair] ?? usual, isCut: cuts.contains(pair), isClogged: clogged.contains(pair),
+          rule: named[pair] ?? usual, isCut: cuts.contains(pair), isClogged: cloggedPairs.contains(pair),
           cutKindMask: cutKindMasks[pair] ?? 0))
     }
   }

@@ -1,47 +1,54 @@
-/// An index of the operations by key. It is updated when operations begin and end, so that no query has to go
-/// through the whole history.
+/// Indexes client operations by key as they start and end, so that no query has to scan the whole history.
 ///
-/// Its lists are linked lists in `ChunkedArray`, so a snapshot shares them and the next event copies little.
+/// The per-key lists are linked lists inside `ChunkedArray`s, so snapshots can share them cheaply.
 struct OperationIndex: Sendable {
   enum State: UInt8 {
     case pending, acknowledged, refused
-    /// The operation has ended, but nobody knows whether it took effect.
+    /// The operation ended, but the client doesn't know whether it took effect.
     case open
   }
-  /// What the index keeps for an operation. The entries are in the order of the operations' numbers.
+
+  /// What the index stores for each operation.
   struct Entry: Sendable {
     var state = State.pending
     var isWrite = false
-    /// The operation's key, as an index of `keys`; -1 if it has none, or neither reads nor writes.
+    /// An index into `keys`, or -1 if the operation doesn't read or write a key.
     var key: Int32 = -1
-    /// For a write: the number of the write to the same key that was invoked before it. For an answered read:
-    /// the number of the read of the same key that was answered before it. -1 if there is none.
+    /// The number of the previous operation in this key's list, or -1 if there is none. Writes are linked in
+    /// order of invocation, and successful reads in order of completion.
     var previous: Int32 = -1
   }
+
+  /// An acknowledged write.
   struct Acknowledgement: Sendable {
     let number: Int
     let input: Value?
     let invoked: Instant
     let returned: Instant
-    /// The latest invocation among this write and all writes to its key that were acknowledged before it.
+    /// The latest invocation time of this write and all earlier acknowledged writes to its key.
     let latest: Instant
-    /// The index of the previous acknowledgement of the same key; -1 if there is none.
+    /// The index of the key's previous acknowledgment, or -1 if there is none.
     let previous: Int
   }
-  /// The last invoked write and the last answered read of a key; -1 if there is none.
+
+  /// The heads of one key's linked lists. Each is -1 while its list is empty.
   struct Key: Sendable {
+    /// The number of the most recently invoked write.
     var write: Int32 = -1
+    /// The number of the most recently completed successful read.
     var read: Int32 = -1
-    /// The index of the key's last acknowledgement; -1 if there is none.
+    /// The index of the most recent acknowledgment.
     var acknowledgement = -1
-    /// When a read of the key was last answered.
+    /// When `lastRead` returned.
     var answered = Instant.zero
   }
+
+  /// Indexed by operation number.
   private(set) var entries = ChunkedArray<Entry>()
-  /// In the order in which the writes returned.
+  /// The acknowledged writes, in the order they returned.
   private(set) var acknowledgements = ChunkedArray<Acknowledgement>()
   private(set) var keys = ChunkedArray<Key>()
-  /// The index in `keys` of each key's name.
+  /// Maps each key's name to its index in `keys`.
   private var places: [String: Int32] = [:]
   /// The numbers of the stale reads, in ascending order.
   private(set) var stale: [Int32] = []
@@ -61,8 +68,10 @@ struct OperationIndex: Sendable {
     }
     entries.append(entry)
   }
+
+  /// Returns a key's index in `keys`, adding the key if it's new.
   private mutating func place(of name: String) -> Int {
-    if let known = places[name] { return Int(known) }
+    if let index = places[name] { return Int(index) }
     places[name] = Int32(truncatingIfNeeded: keys.count)
     keys.append(Key())
     return keys.count - 1
@@ -83,30 +92,31 @@ struct OperationIndex: Sendable {
     let number = operation.number
     let key = Int(entries[number].key)
     entries[number].state = state
-    guard key >= 0, state == .acknowledged, let returned = operation.returned else { return }
+    guard key >= 0, state == .acknowledged, let returnTime = operation.returned else { return }
     if entries[number].isWrite {
       let previous = keys[key].acknowledgement
-      let before = previous < 0 ? operation.invoked : acknowledgements[previous].latest
+      let previousInvocation = previous < 0 ? operation.invoked : acknowledgements[previous].latest
       acknowledgements.append(
         Acknowledgement(
-          number: number, input: operation.input, invoked: operation.invoked, returned: returned,
-          latest: max(before, operation.invoked), previous: previous))
+          number: number, input: operation.input, invoked: operation.invoked, returned: returnTime,
+          latest: max(previousInvocation, operation.invoked), previous: previous))
       keys[key].acknowledgement = acknowledgements.count - 1
     } else {
       entries[number].previous = keys[key].read
       keys[key].read = Int32(truncatingIfNeeded: number)
-      keys[key].answered = returned
+      keys[key].answered = returnTime
     }
   }
 
   func isStale(_ number: Int) -> Bool {
-    let place = stale.partitioningIndex { $0 >= number }
-    return place < stale.count && stale[place] == number
+    let index = stale.partitioningIndex { $0 >= number }
+    return index < stale.count && stale[index] == number
   }
+
   mutating func mark(_ number: Int, stale isStale: Bool) {
-    let place = stale.partitioningIndex { $0 >= number }
-    let isMarked = place < stale.count && stale[place] == number
-    if isStale, !isMarked { stale.insert(Int32(truncatingIfNeeded: number), at: place) }
-    if !isStale, isMarked { stale.remove(at: place) }
+    let index = stale.partitioningIndex { $0 >= number }
+    let isMarked = index < stale.count && stale[index] == number
+    if isStale, !isMarked { stale.insert(Int32(truncatingIfNeeded: number), at: index) }
+    if !isStale, isMarked { stale.remove(at: index) }
   }
 }

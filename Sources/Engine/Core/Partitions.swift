@@ -1,7 +1,7 @@
 /// Works out the sides of the partition that a command asks for.
 extension Core {
-  /// The command as the trace records it. A partition lists every endpoint there, so its text doesn't depend
-  /// on what came before.
+  /// Returns the command in the form that the trace records. There, a partition lists every endpoint, so its
+  /// meaning doesn't depend on earlier commands.
   func resolved(_ command: Command) -> Command {
     switch command {
     case .fault(.partition(let sides)): .fault(.partition(withClients(sides)))
@@ -10,16 +10,18 @@ extension Core {
     }
   }
 
-  /// The current sides, each split into the isolated endpoints and the rest. A client stays with its nearest
-  /// node unless the two are already separated.
+  /// Returns the current sides, each split into the isolated endpoints and the rest. A client stays with its
+  /// nearest node unless the two are already separated.
   func sides(isolating ids: [NodeID]) -> [[NodeID]] {
-    let current = network.sides.isEmpty ? [setup.roster.ids] : network.sides
-    let parts = current.flatMap { side in
-      let isolated = ids.filter(side.contains)
-      let inside = side.filter { id in
-        isolated.contains(id) || nearestNode(of: id).map(isolated.contains) == true
+    let currentSides = network.sides.isEmpty ? [setup.roster.ids] : network.sides
+    let parts = currentSides.flatMap { side in
+      let isolatedIDs = ids.filter(side.contains)
+      let isolatedSide = side.filter { id in
+        if isolatedIDs.contains(id) { return true }
+        guard let nearest = nearestNode(of: id) else { return false }
+        return isolatedIDs.contains(nearest)
       }
-      return [inside, side.filter { !inside.contains($0) }]
+      return [isolatedSide, side.filter { !isolatedSide.contains($0) }]
     }
     // Splitting overlapping sides can leave one side inside another, where it adds no connection.
     var sides: [[NodeID]] = []
@@ -34,13 +36,13 @@ extension Core {
   private func withClients(_ sides: [[NodeID]]) -> [[NodeID]] {
     var sides = sides
     for id in setup.roster.ids where !sides.contains(where: { $0.contains(id) }) {
-      guard let near = nearestNode(of: id) else { continue }
-      for side in sides.indices where sides[side].contains(near) { sides[side].append(id) }
+      guard let nearest = nearestNode(of: id) else { continue }
+      for side in sides.indices where sides[side].contains(nearest) { sides[side].append(id) }
     }
     return sides
   }
 
-  /// The node that a client asks first; nil if `id` isn't a client.
+  /// Returns the node that a client contacts first, or nil if `id` isn't a client.
   private func nearestNode(of id: NodeID) -> NodeID? {
     setup.roster.client(id).flatMap { setup.roster.id(named: $0.near) }
   }

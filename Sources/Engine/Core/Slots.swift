@@ -1,31 +1,38 @@
-/// What the core keeps for a node. The process itself is in `Simulation`.
+/// The core's bookkeeping for one node. The node's own state is in `Simulation`.
 struct NodeSlot: Sendable {
-  /// A timer of a node. It has one valid entry in the event queue at most. If the timer is set again to a
-  /// later time, its entry stays where it is. When that entry comes up, the timer is queued again.
+  /// One of a node's timers.
+  ///
+  /// Timers such as election timeouts are pushed back far more often than they fire, so each has at most one
+  /// live event in the queue. Resetting it to a later time leaves that event in place, and the timer is
+  /// requeued when the event reaches the front.
   struct Timer: Sendable {
     enum State: UInt8, Sendable { case idle, running, fired }
-    /// An index of the system's kinds of timer.
+    /// An index into `Schema.timers`.
     let kind: Int
     var state: State = .idle
+    /// When the timer was last set, in microseconds.
     var set: Int64 = 0
+    /// When it will fire, in microseconds.
     var due: Int64 = 0
-    /// The order of the timer among the events of its instant.
+    /// The sequence number that it will fire with.
     var order: UInt64 = 0
-    /// The timer's entry in the event queue; `queuedOrder` is 0 if there is none.
+    /// The time of the timer's event in the queue, which can be earlier than `due`.
     var queuedTime: Int64 = 0
+    /// The sequence number of that event, or 0 if there is none.
     var queuedOrder: UInt64 = 0
 
-    /// Whether another timer can use this slot: the timer is idle and has no entry in the queue.
+    /// Whether the slot can be reused for a different timer.
     var isFree: Bool { state == .idle && queuedOrder == 0 }
 
-    /// Notes that the timer's queue entry has come up, and returns the timer's order.
+    /// Marks the timer as fired and returns its sequence number.
     mutating func fire() -> UInt64 {
       queuedOrder = 0
       state = .fired
       return order
     }
 
-    /// Sets the timer. Returns true if it needs a new queue entry, because it has none that comes up in time.
+    /// Sets the timer. Returns true if the caller must queue an event, because none is queued at or before
+    /// `due`.
     mutating func arm(at now: Int64, due: Int64, order: UInt64) -> Bool {
       state = .running
       set = now
@@ -37,93 +44,116 @@ struct NodeSlot: Sendable {
       return true
     }
   }
-  /// Something that has arrived at a node and waits until the node has time for it.
+
+  /// Something for a node to handle. It waits in the backlog while the node is busy or frozen.
   enum Waiting: Sendable {
+    /// A message, by its slot in `Core.inFlight`.
     case flight(Int)
-    /// A timer that has fired, by its index among the timers of the node.
-    case timer(Int, order: UInt64)
-    /// A request that was given at the node itself: its index in `Trace.calls`, and its operation.
+    /// A timer that has fired, by its index in `timers`.
+    case timer(Int, sequence: UInt64)
+    /// A request issued directly at the node, by its index in `Trace.clientMessages`.
     case request(UInt32, operation: Int)
   }
 
   var condition: Condition = .up
+  /// When `condition` last changed, in microseconds.
   var since: Int64 = 0
   var hasStarted = false
-  /// The kind of the node's last crash.
   var crash = CrashKind.plain
   /// Whether any crash has wiped the node's disk.
   var isWiped = false
   var timers: [Timer] = []
   var random: Random
+  /// The factor by which a `slow` fault multiplies the node's service time.
   var slowness = 1
   var waiting: [Waiting] = []
-  /// The order of the queue entry that ends the service of the current event; 0 if the node is idle.
+  /// The sequence number of the event that ends the current service time, or 0 if the node is idle.
   var freeOrder: UInt64 = 0
+  /// The sequence number of the event that ends a timed freeze, or 0 if there is none.
   var thawOrder: UInt64 = 0
-  /// The order of the queue entry that restarts the node; 0 if only a command will do that.
+  /// The sequence number of the event that restarts the node, or 0 if no restart is scheduled.
   var restartOrder: UInt64 = 0
 
   init(random: Random) { self.random = random }
 }
 
-/// What the core keeps for a client.
+/// The state of one client.
 struct ClientSlot: Sendable {
+  /// Something for a client to handle once it thaws.
   enum Waiting: Sendable {
+    /// A message, by its slot in `Core.inFlight`.
     case flight(Int)
+    /// A timeout, by operation number.
     case giveUp(Int)
   }
+
+  /// An operation that's waiting for a reply.
   struct Call: Sendable {
     let operation: Int
-    /// The words of the request with those of its context.
+    /// The request, followed by its context.
     let words: [Word]
-    /// The order of the queue entry for the timeout of the current attempt.
+    /// The sequence number of the current attempt's timeout event.
     var order: UInt64
   }
+
   var condition: Condition = .up
+  /// When `condition` last changed, in microseconds.
   var since: Int64 = 0
-  /// The operations that wait for a reply.
   var calls: [Call] = []
-  /// The messages and timeouts that came while the client was frozen.
+  /// The messages and timeouts that arrived while the client was frozen.
   var waiting: [Waiting] = []
+  /// The sequence number of the event that ends a timed freeze, or 0 if there is none.
   var thawOrder: UInt64 = 0
 }
 
-/// A message that is under way.
+/// A message that has been sent, but not yet handled or lost.
 struct InFlightMessage: Sendable {
-  /// A `clogged` message waits at the sending end of its link. A `ready` message waits at the receiving end
-  /// until a command delivers it. A `waiting` message has arrived, and the receiver has not handled it yet.
-  enum State: UInt8, Sendable { case free, flying, held, clogged, waiting, ready }
-  /// The index of the message in `Trace.messages`. A message that was sent earlier has a lower index.
+  enum State: UInt8, Sendable {
+    /// The slot is unused.
+    case free
+    case flying
+    /// Stalled by a `hold` command.
+    case held
+    /// Stalled at the sending end of a clogged link.
+    case clogged
+    /// Arrived, but the receiver is busy or frozen.
+    case waiting
+    /// Parked at its destination by manual scheduling.
+    case ready
+  }
+
+  /// The message's index in `Trace.messages`, which is in sending order.
   var message: UInt32
-  /// Where the content of the message is, as in `SentMessage.content`.
+  /// Locates the message's content. See `SentMessage.content`.
   var content: UInt32
   var lamport: UInt32
   var from: Int32
   var to: Int32
   var sent: Int64
-  /// When the message arrives, in microseconds. While it is held or clogged: how much of its delay is left.
+  /// The arrival time in microseconds or, while the message is held or clogged, its remaining delay.
   var due: Int64
-  /// The order of the message's entry in the event queue.
+  /// The sequence number of the message's arrival event.
   var order: UInt64 = 0
   /// Whether the message is a request or a reply.
   var isCall: Bool
   var state: State = .flying
   /// Whether the message has left the sending end of its link.
   var hasLeft = true
-  /// Whether a command has delivered the message, although scheduling is by hand.
+  /// Whether the message has been cleared for delivery, so manual scheduling won't park it again.
   var isHandedOver = false
-  /// The index of the message's damaged form in `Trace.messages`; 0 if the message is not damaged.
+  /// The index of the corrupted version in `Trace.messages`, or 0 if the message is intact.
   var damage: UInt32 = 0
   var isCorrupt: Bool { damage != 0 }
   var isUnderWay: Bool { state != .free && state != .waiting }
-  /// The index in `Trace.messages` of the message as its receiver will get it.
+  /// The index in `Trace.messages` of the version that the receiver will see.
   var shown: UInt32 { isCorrupt ? damage : message }
 }
 
-/// How long a message was held or clogged. This time does not count as progress on its way.
+/// Tracks how long a message has been held or clogged, so that its drawn position doesn't advance meanwhile.
 struct Hold: Sendable {
   let message: UInt32
-  /// When the message was last held, and for how long it had been held before, in microseconds.
+  /// When the latest hold started, in microseconds.
   var since: Int64
+  /// The total length of the holds that have already ended, in microseconds.
   var before: Int64
 }

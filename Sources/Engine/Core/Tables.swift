@@ -1,4 +1,4 @@
-/// The fields of the tables that every system has, in the order in which `Core.rows(of:)` returns the values.
+/// The schemas of the built-in tables and globals. The column order must match the rows that `Core` builds.
 enum CoreTables {
   static let node: [FieldSchema] = [
     FieldSchema("name", .node, "the node"),
@@ -10,6 +10,7 @@ enum CoreTables {
     FieldSchema("lamport", .int, "its Lamport clock"),
     FieldSchema("vector", .clock, "its vector clock"),
   ]
+
   static let message: [FieldSchema] = [
     FieldSchema("kind", .text, "what kind of message it is"),
     FieldSchema("from", .node, "who sent it"),
@@ -23,6 +24,7 @@ enum CoreTables {
     FieldSchema("clogged", .bool, "whether it is queued on a clogged link"),
     FieldSchema("damaged", .bool, "whether its contents were corrupted"),
   ]
+
   static let link: [FieldSchema] = [
     FieldSchema("from", .node, "the sending end"),
     FieldSchema("to", .node, "the receiving end"),
@@ -33,13 +35,16 @@ enum CoreTables {
     FieldSchema("cut", .bool, "whether a cut or a partition stops everything on it"),
     FieldSchema("clogged", .bool, "whether messages on it are stalled"),
   ]
+
   static let fault: [FieldSchema] = [
     FieldSchema("verb", .text, "the name of the command"),
     FieldSchema("target", .text, "the rest of the command"),
     FieldSchema("at", .time, "when"),
     FieldSchema("by", .symbol(["learner", "script", "monkey"]), "who issued it"),
   ]
+
   static let statuses = ["pending", "ok", "refused", "timeout", "unknown"]
+
   static func operation(kinds: [String]) -> [FieldSchema] {
     [
       FieldSchema("client", .node, "who sent the request"),
@@ -57,11 +62,8 @@ enum CoreTables {
       FieldSchema("stale", .bool, "whether a newer write was acked before this read began", god: true),
     ]
   }
-  /// The tables that every system has.
-  ///
-  /// - Parameters:
-  ///   - nodeFields: the fields of the system's own nodes, which the table `nodes` has as well.
-  ///   - requests: the requests of the system.
+
+  /// Returns the schemas of all built-in tables, given a system's node fields and requests.
   static func all(nodeFields: [FieldSchema], requests: [Usage]) -> [TableSchema] {
     let operation = operation(kinds: requests.map(\.kind))
     return [
@@ -76,10 +78,13 @@ enum CoreTables {
       TableSchema("faults", "every command except operations and settings", fault),
     ]
   }
+
   static let count = all(nodeFields: [], requests: []).count
-  /// The columns that cost more than all others of their table together.
+
+  // Each of these costs more than the rest of its table, so it's only computed when it's requested.
   static let target = fault.firstIndex { $0.name == "target" } ?? 0
   static let survives = operation(kinds: []).firstIndex { $0.name == "survives" } ?? 0
+
   static let globals: [FieldSchema] = [
     FieldSchema("now", .time, "the current time"),
     FieldSchema("seed", .int, "the seed of the run"),
@@ -89,29 +94,33 @@ enum CoreTables {
 }
 
 extension Schema {
-  /// The numbers of the whole run that the system itself defines, without its parameters.
+  /// The globals that the system defines, excluding its parameters.
   package var metrics: [FieldSchema] {
     globals.filter { global in
       !CoreTables.globals.contains(global) && !parameters.contains { $0.name == global.name }
     }
   }
-  /// The place of a name among the system's metrics, which its parameters follow.
+
+  /// Returns a global's index among the system's metrics followed by its parameters, or nil if it's neither.
   func indexOfOwnGlobal(_ name: String) -> Int? {
     globals.dropFirst(CoreTables.globals.count).firstIndex { $0.name == name }
       .map { $0 - CoreTables.globals.count }
   }
-  /// The place of a name among the tables that the system adds.
+
+  /// Returns a table's index in `System.tables`, or nil if it's built in or unknown.
   func indexOfOwnTable(_ name: String) -> Int? {
     tables.dropFirst(CoreTables.count).firstIndex { $0.name == name }.map { $0 - CoreTables.count }
   }
 }
 
 extension Core {
-  /// The rows of a table that every system has, other than `nodes`; nil for any other table.
+  /// Returns the rows of a built-in table other than `nodes`, or nil for any other name.
   ///
   /// - Parameters:
-  ///   - world: the simulation that this core belongs to.
-  ///   - held: returns the writes that the system would serve.
+  ///   - table: The table's name.
+  ///   - columns: The columns that the caller will read. The others may hold placeholders.
+  ///   - world: The simulation that owns this core.
+  ///   - survivingWrites: Returns the writes that the system would still serve.
   func rows(
     of table: String, _ columns: Columns, in world: some World, held: () -> SurvivingWrites
   ) -> [[Value]]? {
@@ -127,7 +136,7 @@ extension Core {
     }
   }
 
-  /// The value of a global that every system has; nil for any other.
+  /// Returns the value of a built-in global, or nil for any other name.
   func global(_ name: String) -> Value? {
     switch name {
     case "now": return .time(now - .zero)
@@ -142,22 +151,22 @@ extension Core {
 
   private func name(_ id: NodeID) -> Value { .text(setup.roster.name(id)) }
 
-  /// The rows of the table `nodes`.
-  ///
-  /// - Parameter field: returns the value of one of the system's own fields.
+  /// Returns the rows of the `nodes` table. `field` evaluates one of the system's fields for a node.
   func nodeRows(_ columns: Columns, field: (_ node: Int, _ field: Int) -> Value) -> [[Value]] {
-    let own = CoreTables.node.count
-    let empty = [Value](repeating: .none, count: own + schema.nodeFields.count)
+    let builtInCount = CoreTables.node.count
+    let emptyRow = [Value](repeating: .none, count: builtInCount + schema.nodeFields.count)
     return (0..<nodeCount).map { node in
-      var row = empty
+      var row = emptyRow
       for column in row.indices where columns.contains(column) {
         row[column] =
-          column < own ? value(column, of: node) : field(node, column - own).named(in: setup.roster)
+          column < builtInCount
+          ? value(column, of: node) : field(node, column - builtInCount).named(in: setup.roster)
       }
       return row
     }
   }
-  /// The value of a node in a column of `CoreTables.node`.
+
+  /// Returns a node's value for one of `CoreTables.nodeColumns`.
   private func value(_ column: Int, of node: Int) -> Value {
     switch column {
     case 0: name(NodeID(node))
@@ -171,7 +180,7 @@ extension Core {
     }
   }
 
-  /// The rows with the names of nodes in place of their ids.
+  /// Returns the rows with every node ID replaced by that node's name.
   func named(_ rows: consuming [[Value]]) -> [[Value]] {
     for row in rows.indices {
       for column in rows[row].indices {
@@ -197,10 +206,11 @@ extension Core {
     return nodeIDs.flatMap { from in
       nodeIDs.filter { $0 != from }.map { to in
         let link = self.link(from: from, to: to)
-        let way = link.delay.typical
-        let back = self.link(from: to, to: from).delay.typical
+        let outboundDelay = link.delay.typical
+        let returnDelay = self.link(from: to, to: from).delay.typical
         return [
-          name(from), name(to), .time(.microseconds(way)), .time(.microseconds(way + back)),
+          name(from), name(to), .time(.microseconds(outboundDelay)),
+          .time(.microseconds(outboundDelay + returnDelay)),
           .percent(ppm: link.lossPPM),
           .percent(ppm: link.duplicatePPM), .bool(link.isCut || link.isParted),
           .bool(link.cloggedUntil != nil),
@@ -209,11 +219,12 @@ extension Core {
     }
   }
 
+  /// Returns the rows of the `ops` table. `lost` holds the numbers of the lost writes, in ascending order.
   private func operationRows(lost: [Int]) -> [[Value]] {
-    var lost = lost[...]
+    var remainingLost = lost[...]
     return operations.map { operation in
-      let isLost = lost.first == operation.number
-      if isLost { lost.removeFirst() }
+      let isLost = remainingLost.first == operation.number
+      if isLost { remainingLost.removeFirst() }
       guard operation.isAcknowledged, operation.key != nil else { return row(of: operation) }
       switch operation.effect {
       case .write: return row(of: operation, survives: !isLost)
@@ -223,9 +234,8 @@ extension Core {
     }
   }
 
-  /// - Parameters:
-  ///   - survives: nil if the operation is not an acknowledged write to a key.
-  ///   - isStale: nil if the operation is not an answered read of a key.
+  /// Returns an operation's row. `survives` only applies to acknowledged writes, and `isStale` only to
+  /// successful reads.
   private func row(of operation: Operation, survives: Bool? = nil, isStale: Bool? = nil) -> [Value] {
     let output = operation.output ?? .none
     return [
@@ -246,14 +256,14 @@ extension Core {
 
   private func faultRows(_ columns: Columns) -> [[Value]] {
     let text = CommandText(roster: setup.roster)
-    let hasTarget = columns.contains(CoreTables.target)
+    let needsTarget = columns.contains(CoreTables.target)
     return trace.landmarks.compactMap { index in
       let record = trace.records[Int(index)]
       guard record.kind == .command, case .fault = trace.commands[Int(record.content)] else { return nil }
       let command = trace.commands[Int(record.content)]
       let origin = Origin(rawValue: record.detail) ?? .script
       return [
-        .text(command.name), hasTarget ? .text(text.arguments(of: command)) : .none,
+        .text(command.name), needsTarget ? .text(text.arguments(of: command)) : .none,
         .time(.microseconds(record.time)), .text(origin.word),
       ]
     }
@@ -261,6 +271,7 @@ extension Core {
 }
 
 extension Origin {
+  /// The origin as it appears in the `by` column of the `faults` table.
   public var word: String {
     switch self {
     case .learner: "learner"

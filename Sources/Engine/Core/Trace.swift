@@ -1,34 +1,36 @@
-/// One record of the trace, in 16 bytes. The other lists of `Trace` have its content, which is described only
-/// when somebody reads it.
+/// A 16-byte record of something that happened. Its details live in the other arrays of `Trace`, and are only
+/// turned into text on demand.
 struct TraceRecord: Sendable {
   enum Kind: UInt8, Sendable {
-    /// `content` is an index of `Trace.commands`; `detail` is the command's `Origin`.
+    /// `content` is an index into `Trace.commands`; `detail` is the command's `Origin`.
     case command
-    /// `content` is an index of `Trace.refusals`. The refused command is the record right before this one.
+    /// `content` is an index into `Trace.refusals`. The refused command is the record right before this one.
     case refusal
     /// `content` is a node.
     case boot
-    /// `content` is an index of `Trace.messages`.
+    /// `content` is an index into `Trace.messages`.
     case send, receive
-    /// `content` is the number of an operation whose request was given at the node itself.
+    /// `content` is the number of an operation that was issued directly at a node.
     case serve
-    /// `content` is an index of `Trace.messages`; `detail` is a `LossReason`.
+    /// `content` is an index into `Trace.messages`; `detail` is a `LossReason`.
     case lost
-    /// `content` is the index of a damaged message in `Trace.messages`.
+    /// `content` is the index of a corrupted message in `Trace.messages`.
     case damage
-    /// `content` is the node times the number of kinds of timer, plus the kind of the timer.
+    /// `content` is `node * schema.timers.count + kind`.
     case timer
-    /// `content` is an index of `Trace.notes`.
+    /// `content` is an index into `Trace.notes`.
     case note
-    /// `content` is the number of an operation whose client asks the next node; `detail` is the number of
-    /// attempts that had no answer.
+    /// `content` is the number of an operation that's being retried; `detail` is the number of attempts that
+    /// have timed out.
     case retry
-    /// `content` is an index of `Trace.violations`.
+    /// `content` is an index into `Trace.violations`.
     case violation
     /// `content` is the number of an operation that has ended.
     case outcome
   }
-  /// The time in microseconds in the upper 48 bits, enough for 9 years, then the detail and the kind.
+
+  /// The time in microseconds (48 bits, enough for almost 9 years), the detail (8 bits) and the kind (8
+  /// bits).
   private let bits: UInt64
   let content: UInt32
   let lamport: UInt32
@@ -39,22 +41,26 @@ struct TraceRecord: Sendable {
     self.content = content
     self.lamport = lamport
   }
+
   var time: Int64 { Int64(bits >> 16) }
   var detail: UInt8 { UInt8(truncatingIfNeeded: bits >> 8) }
   var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: bits)) ?? .note }
 }
 
-/// A message as it was sent, a copy of a message, or the damaged form of one.
+/// The header of a sent message. Duplicates and corrupted versions each get their own.
 struct SentMessage: Sendable {
   let from: UInt16
   let to: UInt16
+  /// The kind (15 bits) and whether the message is corrupted (1 bit).
   private let bits: UInt16
-  /// Which copy of the message this is, counted from 1; 0 for the original.
+  /// 0 for the original, 1 for its first duplicate, and so on.
   let copy: UInt16
+  /// The message's number among those of its kind on its link, starting at 1.
   let number: UInt32
-  /// Where the content is. For a message between nodes: an index of `Simulation.messages`. For a request or a
-  /// reply: an index of `Trace.calls`. For a damaged message: the index in `Trace.messages` of the message
-  /// that was damaged.
+
+  /// Locates the content. It's an index into `Simulation.messages` for a message between nodes, into
+  /// `Trace.clientMessages` for a request or reply, and into `Trace.messages` (the original) for a corrupted
+  /// message.
   let content: UInt32
 
   @inline(__always)
@@ -67,71 +73,80 @@ struct SentMessage: Sendable {
     self.number = number
     self.content = content
   }
+
   @inline(__always) var kind: Int { Int(bits >> 1) }
   var isCorrupt: Bool { bits & 1 != 0 }
 
-  /// What a message and all its copies have in common.
-  struct Name: Hashable, Sendable { let from: UInt16, to: UInt16, kind: Int, number: UInt32 }
+  /// The identity that a message shares with its duplicates.
+  struct Name: Hashable, Sendable {
+    let from: UInt16
+    let to: UInt16
+    let kind: Int
+    let number: UInt32
+  }
+
   var name: Name { Name(from: from, to: to, kind: kind, number: number) }
 }
 
-/// A request or a reply. Requests that are given at a node itself are stored in the same way.
+/// The content of a client's request or a node's reply. Requests issued directly at a node use it too.
 enum ClientMessage: Sendable {
   case request([Word], CallID)
   case reply(Reply, CallID)
 }
 
+/// A node's response to a request, as passed to `Effects.reply`.
 struct Reply: Sendable {
   var value: Value
   let status: Operation.Status
   let context: Context?
 }
 
-/// A note that a node's handler has made.
+/// A note that a handler added with `Effects.note`.
 struct NodeNote: Sendable {
   let node: Int32
   let note: Note
 }
 
-/// An invariant that was violated, as an index of the system's invariants, and the node that handled the
-/// event. `node` is -1 if no node did.
+/// The first violation of an invariant.
 struct BrokenInvariant: Sendable {
+  /// An index into `System.invariants`.
   let invariant: Int
+  /// The node that handled the offending event, or -1 if none did.
   let node: Int32
 }
 
-/// Everything that happened in a run, oldest first, and the content that the records refer to. `Simulation`
-/// has the content of the messages between nodes, because its type depends on the system.
+/// The log of everything that has happened in a run, oldest first, with the data that its records refer to.
+///
+/// The contents of messages between nodes are in `Simulation`, because their type depends on the system.
 struct Trace: Sendable {
   var records = ChunkedArray<TraceRecord>()
   var messages = ChunkedArray<SentMessage>()
   var calls = ChunkedArray<ClientMessage>()
   var notes = ChunkedArray<NodeNote>()
   var commands = ChunkedArray<Command>()
-  /// Why commands were refused.
+  /// The errors of refused commands.
   var refusals = ChunkedArray<CommandError>()
-  /// The indexes of the records of commands that were accepted but changed nothing.
+  /// The indices in `records` of commands that were accepted but changed nothing.
   var redundantCommands = ChunkedArray<Int>()
   var violations = ChunkedArray<BrokenInvariant>()
-  /// The indexes of the records of commands and violated invariants.
+  /// The indices in `records` of all commands and invariant violations.
   var landmarks = ChunkedArray<UInt32>()
-  /// The changes of the latest epoch that any node knows.
+  /// Each increase in the highest epoch that any node has seen.
   var epochs = ChunkedArray<EpochChange>()
-  /// The changes of the clocks of nodes and clients.
+  /// Each change to a physical clock.
   var clocks = ChunkedArray<ClockChange>()
 
-  /// The size in bytes of the lists that grow with every message or timer.
+  /// The size of the arrays that grow with every message or timer.
   var bytes: Int { records.bytes + messages.bytes + calls.bytes }
 
-  /// Makes the lists unique that are changed with `push`. The others are changed with `append`, which does
-  /// this itself.
+  /// Starts or ends a batch of writes to the two busiest arrays. The others check for sharing on every write.
   mutating func setExclusive(_ isExclusive: Bool) {
     records.setExclusive(isExclusive)
     messages.setExclusive(isExclusive)
   }
 }
 
-/// A change of the latest epoch that any node knows: from `instant` on, it is `epoch`.
+/// Records that the highest epoch known to any node rose to `epoch` at `instant`.
 public struct EpochChange: Equatable, Sendable {
   public let instant: Instant
   public let epoch: Int

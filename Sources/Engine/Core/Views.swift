@@ -1,13 +1,8 @@
-/// What people, lessons and files can see of a run, as far as it does not depend on the system.
-
+/// Converts the core's compact internal state into the public views that `World` returns.
 extension Core {
   // MARK: Nodes
 
-  /// The current state of a node or client.
-  ///
-  /// - Parameters:
-  ///   - inspection: what the system shows of the node; nil for a client.
-  ///   - timers: the running timers of the node.
+  /// Returns the current state of a node or client. For a client, `inspection` is nil and `timers` is empty.
   func view(of id: NodeID, _ inspection: Inspection?, _ timers: [TimerView]) -> NodeView {
     let name = setup.roster.name(id)
     let index = id.index
@@ -32,40 +27,37 @@ extension Core {
       slewRatePPM: clock.slewRatePPM(at: now))
   }
 
-  // MARK: Messages under way
+  // MARK: Messages in flight
 
   var hasFlights: Bool { flights.contains { $0.isUnderWay } }
 
-  /// The messages under way, in the order in which they were sent.
+  /// Returns the messages in flight, in the order they were sent.
   func flightViews(_ payloads: @escaping MessagePayloads) -> [MessageView] {
-    let mayStop = network.stopsAny
-    return flights.filter(\.isUnderWay).sorted { $0.message < $1.message }
-      .map { view(of: $0, payloads, mayStop: mayStop) }
+    flights.filter(\.isUnderWay).sorted { $0.message < $1.message }
+      .map { view(of: $0, payloads) }
   }
-  /// - Parameter mayStop: whether a cut or a partition stops messages anywhere.
-  private func view(
-    of flight: InFlightMessage, _ payloads: @escaping MessagePayloads, mayStop: Bool
-  ) -> MessageView {
-    let hold = holds.first { $0.message == flight.message }
-    let isStill = flight.state != .flying
-    let isReady = flight.state == .ready
-    let left = isStill ? flight.due : flight.due - now.microseconds
-    let end = isStill ? hold?.since ?? now.microseconds : now.microseconds
-    let passed = max(0, end - flight.sent - (hold?.before ?? 0))
-    let message = trace.messages[Int(flight.message)]
-    let from = Int(message.from)
-    let to = Int(message.to)
-    let kind = message.kind
+
+  private func view(of message: InFlightMessage, _ payloads: @escaping MessagePayloads) -> MessageView {
+    let hold = holds.first { $0.message == message.message }
+    let isStalled = message.state != .flying
+    let isAwaitingDelivery = message.state == .ready
+    let remainingDelay = isStalled ? message.due : message.due - now.microseconds
+    let lastMoved = isStalled ? hold?.since ?? now.microseconds : now.microseconds
+    let travelTime = max(0, lastMoved - message.sent - (hold?.before ?? 0))
+    let header = trace.messages[Int(message.message)]
+    let from = Int(header.from)
+    let to = Int(header.to)
+    let kind = header.kind
     return MessageView(
-      name: MessageName(message, kinds), place: flight.shown, payloads: payloads,
-      sent: Instant(microseconds: flight.sent), due: isStill ? nil : Instant(microseconds: flight.due),
-      progress: isReady ? 1 : Double(passed) / Double(max(1, left + passed)),
+      name: MessageName(header, kinds), place: message.shown, payloads: payloads,
+      sent: Instant(microseconds: message.sent), due: isStalled ? nil : Instant(microseconds: message.due),
+      progress: isAwaitingDelivery ? 1 : Double(travelTime) / Double(max(1, remainingDelay + travelTime)),
       isRequest: kind >= messageKindCount && kind < kinds.count - 1, isReply: kind == kinds.count - 1,
-      willBeBlocked: mayStop
+      willBeBlocked: network.stopsAny
         && (network.isCut(from: from, to: to) || network.isParted(from: from, to: to)
           || network.isCut(from: from, to: to, kind: kind)),
-      isClogged: flight.state == .clogged, isCorrupt: flight.isCorrupt, isReady: isReady,
-      passedOver: deliveries(since: flight.message))
+      isClogged: message.state == .clogged, isCorrupt: message.isCorrupt, isReady: isAwaitingDelivery,
+      passedOver: deliveries(since: message.message))
   }
 
   func link(from: NodeID, to: NodeID) -> LinkView {
@@ -100,17 +92,17 @@ extension Core {
     case .send, .receive: return .message(payloads(record.content))
     case .lost: return .loss(payloads(record.content), LossReason(rawValue: record.detail) ?? .chance)
     case .damage:
-      let damaged = trace.messages[content]
-      return .damage(name(of: damaged), from: payloads(damaged.content), to: payloads(record.content))
+      let corrupted = trace.messages[content]
+      return .damage(name(of: corrupted), from: payloads(corrupted.content), to: payloads(record.content))
     case .timer: return .timer(schema.timers[content % schema.timers.count])
     case .serve: return .request(operations[content].words)
     case .note: return .note(trace.notes[content].note)
     case .retry:
       let client = operations[content].client
-      let tries = Int(record.detail)
+      let attempts = Int(record.detail)
       return .retry(
-        after: node(asked: tries, by: client), waited: setup.roster.client(client)?.timeout ?? .zero,
-        next: node(asked: tries + 1, by: client))
+        after: node(asked: attempts, by: client), waited: setup.roster.client(client)?.timeout ?? .zero,
+        next: node(asked: attempts + 1, by: client))
     case .violation: return .violation(schema.guarantees.invariants[trace.violations[content].invariant])
     case .outcome:
       let operation = operations[content]
@@ -134,7 +126,7 @@ extension Core {
       lamport: Int(record.lamport))
   }
 
-  /// The node or client of a record, and the other end if it is about a message; -1 if there is none.
+  /// Returns the endpoint that a record belongs to and, for a message, the other end. Each is -1 if absent.
   func ends(of record: TraceRecord) -> (node: Int, other: Int) {
     let content = Int(record.content)
     switch record.kind {
@@ -148,21 +140,23 @@ extension Core {
       let message = trace.messages[content]
       return (Int(message.from), Int(message.to))
     case .receive:
-      // Receiving a message is an event of the receiver.
+      // A delivery belongs to the receiver.
       let message = trace.messages[content]
       return (Int(message.to), Int(message.from))
     }
   }
 
-  func losses(since oldest: Instant, among most: Int) -> [Int] {
+  /// Returns the indices of the losses at or after `start`, newest first, searching only the last `limit`
+  /// records.
+  func losses(since start: Instant, among limit: Int) -> [Int] {
     let records = trace.records
-    var found: [Int] = []
-    for index in stride(from: records.count - 1, through: max(0, records.count - most), by: -1) {
+    var indices: [Int] = []
+    for index in stride(from: records.count - 1, through: max(0, records.count - limit), by: -1) {
       let record = records[index]
-      if record.time < oldest.microseconds { break }
-      if record.kind == .lost { found.append(index) }
+      if record.time < start.microseconds { break }
+      if record.kind == .lost { indices.append(index) }
     }
-    return found
+    return indices
   }
 }
 

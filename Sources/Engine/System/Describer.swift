@@ -1,8 +1,8 @@
-/// Describes messages and timers as data, by reflection. Node ids in them become the names of the nodes.
+/// Converts messages and timers to displayable values by reflection, replacing node IDs with names.
 struct Describer: Sendable {
   let roster: Roster
 
-  /// The name of a message's enum case, with the values that it carries.
+  /// Returns the name of a message's enum case, along with its associated values.
   func payload(of message: Any) -> Payload {
     let mirror = Mirror(reflecting: message)
     guard mirror.displayStyle == .enum, let content = mirror.children.first else {
@@ -11,7 +11,7 @@ struct Describer: Sendable {
     return Payload(content.label ?? "?", parts(of: content.value))
   }
 
-  /// The node, number or text that a timer carries in addition to its name; empty if it carries none.
+  /// Returns a timer's associated value as text, or an empty string unless it has a single simple value.
   func particular(of timer: Any) -> String {
     let mirror = Mirror(reflecting: timer)
     guard mirror.displayStyle == .enum, let content = mirror.children.first else { return "" }
@@ -20,33 +20,34 @@ struct Describer: Sendable {
 
   private func parts(of content: Any) -> [Payload.Part] {
     if let value = plainValue(content) { return [.init(nil, value)] }
-    if let readable = content as? any Readable {
-      return readable.fields.map { .init($0.name, $0.value.named(in: roster)) }
+    if let inspectable = content as? any Readable {
+      return inspectable.fields.map { .init($0.name, $0.value.named(in: roster)) }
     }
     let mirror = Mirror(reflecting: content)
     return mirror.displayStyle == .tuple ? parts(mirror) : [.init(nil, value(content))]
   }
+
   private func parts(_ mirror: Mirror) -> [Payload.Part] {
     mirror.children.flatMap { part -> [Payload.Part] in
-      // The elements of a tuple without labels are called `.0`, `.1`.
+      // `Mirror` labels unlabeled tuple elements `.0`, `.1` and so on.
       if let label = part.label, !label.hasPrefix(".") {
-        // What a message does not carry is left out of its text.
+        // Omit nil values.
         let value = value(part.value)
         return value == .none ? [] : [.init(label, value)]
       }
-      if let readable = part.value as? any Readable, !(readable is any CustomStringConvertible) {
-        return readable.fields.map { .init($0.name, $0.value.named(in: roster)) }
+      if let inspectable = part.value as? any Readable, !(inspectable is any CustomStringConvertible) {
+        return inspectable.fields.map { .init($0.name, $0.value.named(in: roster)) }
       }
       guard plainValue(part.value) == nil, Mirror(reflecting: part.value).displayStyle == .enum else {
         return [.init(nil, value(part.value))]
       }
-      // A request inside a message: its name and its values become parts of the message.
+      // Flatten a nested enum, such as a forwarded request, into its case name and values.
       let inner = payload(of: part.value)
       return [.init(nil, .text(inner.name))] + inner.parts
     }
   }
 
-  /// Converts the types that most messages carry without slow reflection; nil for other types.
+  /// Converts common types directly, since reflection is slow. Returns nil for any other type.
   private func plainValue(_ content: Any) -> Value? {
     switch content {
     case let number as Int: .int(number)

@@ -1,21 +1,26 @@
-/// The argument `io` of a handler: what the handler can read and request besides its node.
+/// A handler's interface to the outside world, passed to it as `io`.
 ///
-/// Requests are carried out in order, after the handler has ended.
+/// Use it to read the clock, draw random numbers, send messages, set timers and reply to clients. Effects are
+/// buffered, and the engine performs them in order after the handler returns.
 public struct Effects<N: Node>: Sendable {
+  /// The node whose handler is running.
   public internal(set) var id: NodeID
-  /// The time on this node's own clock, which may be wrong.
+  /// The time on this node's wall clock, which can be wrong and can jump in either direction.
   public internal(set) var clock: Instant
-  /// The time that the crystal of the node's clock has counted since the run began. It never goes back, and
-  /// no jump or correction of the clock changes it. Use it to measure durations.
+  /// The time on this node's monotonic clock. Use it to measure durations: it can drift, but it never goes
+  /// backward and isn't affected by clock jumps or corrections.
   public internal(set) var monotonic: Instant
-  /// How long the current message has waited because the node was frozen until now. It is for measurements
-  /// only: the node must not act on it.
+
+  /// How long the current message waited for this node to thaw, or zero if the node wasn't frozen.
+  ///
+  /// This is for statistics only and must never affect the node's behavior.
   public var waited: Duration { .microseconds(waitedMicroseconds) }
+
   var waitedMicroseconds: Int64 = 0
-  /// The random numbers of this node.
+  /// This node's own stream of random numbers, derived from the run's seed.
   public var random: Random
-  /// The requested effects, in order: the first `count` elements. The others are left over from earlier
-  /// handlers and are overwritten, so that a request allocates no memory.
+  /// The pending effects are the first `count` elements. The rest are left over from earlier handlers, and
+  /// overwriting them avoids allocating.
   private(set) var requested: [Effect<N>] = []
   private(set) var count = 0
   private(set) var rare: [RareEffect] = []
@@ -29,57 +34,86 @@ public struct Effects<N: Node>: Sendable {
     self.nodeNames = nodeNames
   }
 
-  /// The node that has this name in the current run; nil if there is none. Use it for names in requests.
+  /// Returns the node with the given name, or nil if the run has none. Use it to resolve names in requests.
   public func node(named name: String) -> NodeID? { nodeNames.firstIndex(of: name).map(NodeID.init) }
 
-  /// Sends a message. It leaves after the handler has ended and the node's disk is saved.
+  /// Sends a message to a node. It leaves once the handler has returned and the disk has been saved.
+  ///
+  /// - Precondition: `target` is a node. To respond to a client, use `reply`.
   @inline(__always)
   public mutating func send(_ message: N.Message, to target: NodeID) { request(.send(message, target)) }
+
+  /// Sends the same message to each of the targets, in order.
   public mutating func broadcast(_ message: N.Message, to targets: [NodeID]) {
     for target in targets { request(.send(message, target)) }
   }
-  /// Calls `wake` after `delay` on the node's own clock. If the timer is running already, it is set again.
+
+  /// Schedules a call to `wake` after `delay`, as measured by this node's monotonic clock.
+  ///
+  /// Setting a timer that's already running restarts it. A negative delay counts as zero, and a crash cancels
+  /// all of the node's timers.
   @inline(__always)
   public mutating func setTimer(_ timer: N.Timer, after delay: Duration) {
     request(.setTimer(timer, delay.inMicroseconds))
   }
+
+  /// Stops a timer. Does nothing if it isn't running.
   public mutating func cancel(_ timer: N.Timer) { request(.cancel(timer)) }
-  /// Answers a request. The client's operation ends when the reply reaches the client.
+
+  /// Responds to a client's request. The operation completes when the reply reaches the client.
+  ///
+  /// - Parameters:
+  ///   - value: The result, or `.none` if there isn't one.
+  ///   - call: The ID that was passed to `serve`.
+  ///   - status: The outcome. Use `.refused` only if the operation definitely had no effect, and `.unknown`
+  ///     if it might have had one.
+  ///   - context: Data for the client to attach to its later requests.
   public mutating func reply(
     _ value: Value, to call: CallID, _ status: Operation.Status = .ok, context: Context? = nil
   ) {
     request(.reply(Reply(value: value, status: status, context: context), call))
   }
-  /// Records in the trace what the handler did and why. The note is a sentence without its subject, because
-  /// the trace adds the node: `io.note("suspects \(node), silent for \(silence)")`.
+
+  /// Adds a note to the trace that explains what the handler did and why.
+  ///
+  /// Write a sentence without a subject, because the node's name is put in front of it:
+  /// `io.note("suspects \(node), silent for \(silence)")`.
   public mutating func note(_ note: Note) { request(.note(note)) }
-  /// Crashes a node, as a chaos monkey does. The node restarts from its disk after `time`, unless a command
-  /// has restarted it before. Nothing happens to a node that is down. The table `faults` says `by monkey`.
-  public mutating func crash(_ node: NodeID, for time: Duration) { request(.crash(node, for: time)) }
-  /// Sets this node's clock forward by `step`, or back if `step` is negative. `clock` changes at once.
+
+  /// Crashes a node, like a chaos monkey. Does nothing if the node is already down.
+  ///
+  /// The node restarts from its disk after `downtime`, unless a command restarts it first. The `faults` table
+  /// attributes the crash to `monkey`.
+  public mutating func crash(_ node: NodeID, for downtime: Duration) { request(.crash(node, for: downtime)) }
+
+  /// Steps this node's wall clock forward, or backward if `step` is negative. `clock` changes immediately.
   public mutating func adjustClock(by step: Duration) {
     clock = clock + step
     request(.correct(.step(step)))
   }
-  /// Corrects this node's clock by `whole` in total, at a rate of `ppm` microseconds a second. A new
-  /// correction replaces one that is still running.
+
+  /// Gradually adjusts this node's wall clock by `total`, at a rate of `ppm` microseconds per second.
   ///
-  /// - Precondition: `ppm` is from 1 to 100,000.
-  public mutating func slewClock(by whole: Duration, ppm: Int) {
+  /// This replaces any slew that's still in progress.
+  ///
+  /// - Precondition: `ppm` is in `1...100_000`.
+  public mutating func slewClock(by total: Duration, ppm: Int) {
     precondition((1...100_000).contains(ppm), "a clock is slewed by 1 to 100,000 ppm")
-    request(.correct(.slew(whole, ppm: ppm)))
+    request(.correct(.slew(total, ppm: ppm)))
   }
 
   private mutating func request(_ effect: Effect<N>) {
     if count < requested.count { requested[count] = effect } else { requested.append(effect) }
     count &+= 1
   }
+
   @inline(never)
   private mutating func request(_ effect: RareEffect) {
     rare.append(effect)
     request(.rare(rare.count - 1))
   }
-  /// Prepares this value for the next handler.
+
+  /// Discards the pending effects, ready for the next handler.
   @inline(__always)
   mutating func clear() {
     count = 0
@@ -87,17 +121,17 @@ public struct Effects<N: Node>: Sendable {
   }
 }
 
-/// One request of a handler.
+/// An action that a handler has asked the engine to perform.
 enum Effect<N: Node>: Sendable {
   case send(N.Message, NodeID)
+  /// The delay is in microseconds.
   case setTimer(N.Timer, Int64)
   case cancel(N.Timer)
-  /// An index of `Effects.rare`.
+  /// An index into `Effects.rareEffects`.
   case rare(Int)
 }
 
-/// The requests that handlers make less often. They are kept apart because they are large, and would make
-/// every `Effect` as large.
+/// A less common effect. These are stored separately because they're large and would bloat every `Effect`.
 enum RareEffect: Sendable {
   case reply(Reply, CallID)
   case note(Note)

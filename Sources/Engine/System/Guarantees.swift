@@ -1,8 +1,11 @@
-/// A kind of fault for random fault plans. A system says which kinds it survives. People choose them by name.
+/// A category of fault that a random fault plan can inject.
+///
+/// Systems list the kinds they tolerate in `System.survives`, and users select them by raw value.
 public enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case crash, wipe, reimage, unsynced, torn, freeze, slow, partition, cut, kind, swizzle, clog, delay, hold
   case loss, duplicate, reorder, corrupt, clock
 
+  /// A one-line description for help text.
   public var sentence: String {
     switch self {
     case .crash: "nodes crash and restart from their disks, alone or several at once"
@@ -26,18 +29,21 @@ public enum FaultKind: String, Hashable, Sendable, CaseIterable {
     case .clock: "clocks jump and run too fast or too slow"
     }
   }
-  /// The kinds that every system survives unless it says otherwise: all except damaged messages, and crashes
-  /// that lose or damage data on the disk.
+
+  /// The kinds that a system is expected to survive unless it says otherwise: everything except corrupted
+  /// messages and crashes that lose or damage data on disk.
   public static let usual = allCases.filter { ![.wipe, .reimage, .unsynced, .torn, .corrupt].contains($0) }
 }
 
-/// A guarantee about the history of the clients' operations, which holds at every moment of a run.
+/// A guarantee about the history of client operations that must hold throughout a run.
 public enum HistoryGuarantee: String, Hashable, Sendable, CaseIterable {
-  /// The raw values of these two are the names of the tables that list the violations.
+  /// No acknowledged write is lost. The raw value names the table that lists violations.
   case lostAcked = "lost_acked"
+  /// No read is stale. The raw value names the table that lists violations.
   case staleReads = "stale_reads"
-  /// Some order of the operations explains all answers. It takes a search, so it is checked after a run.
+  /// The history is linearizable. Checking this requires a search, so it happens after the run.
   case linearizable
+
   public var promise: String {
     switch self {
     case .lostAcked: "no acknowledged write is lost"
@@ -47,11 +53,13 @@ public enum HistoryGuarantee: String, Hashable, Sendable, CaseIterable {
   }
 }
 
-/// The description of a recurrence, which is known without a run.
+/// The name and time limit of a `ProgressProperty`, available without running the system.
 public struct ProgressPropertySchema: Equatable, Sendable {
   public let name: String
+  /// The longest acceptable time between two occurrences.
   public let gap: Duration
   public var promise: String { "\(name) at least every \(gap.text)" }
+
   public init(name: String, gap: Duration) {
     self.name = name
     self.gap = gap
@@ -60,18 +68,19 @@ public struct ProgressPropertySchema: Equatable, Sendable {
 
 /// What a system guarantees, and under which faults.
 public struct Guarantees: Equatable, Sendable {
-  /// Conditions on the nodes that hold after every event.
+  /// The names of the invariants that hold after every event.
   public let invariants: [String]
-  /// Guarantees about the history so far that hold at every moment.
+  /// The guarantees about client operations.
   public let historyGuarantees: [HistoryGuarantee]
-  /// Conditions on the nodes that hold when everything is healed and `settling` has passed.
+  /// The names of the invariants that hold once all faults have healed and `recoveryTime` has passed.
   public let eventualInvariants: [String]
-  /// Events that keep happening from then on.
+  /// The things that keep happening once the system has recovered.
   public let progressProperties: [ProgressPropertySchema]
   /// The kinds of fault under which the guarantees hold.
   public let survives: [FaultKind]
-  /// How long the system needs to recover after the last fault.
+  /// How long the system may take to recover from the last fault, with its default settings.
   public let settling: Duration
+
   public init(
     invariants: [String] = [], historyGuarantees: [HistoryGuarantee] = [], eventualInvariants: [String] = [],
     progressProperties: [ProgressPropertySchema] = [], survives: [FaultKind] = FaultKind.usual,
@@ -84,7 +93,8 @@ public struct Guarantees: Equatable, Sendable {
     self.survives = survives
     self.settling = settling
   }
-  /// All guarantees, one sentence each.
+
+  /// A one-line description of each guarantee.
   public var sentences: [String] {
     invariants + historyGuarantees.map(\.promise) + eventualInvariants + progressProperties.map(\.promise)
   }

@@ -1,39 +1,53 @@
-/// A value that people, lessons and golden files can read.
+/// A dynamically typed value, through which a system exposes its state to users, lessons and tests.
 public enum Value: Hashable, Sendable {
-  /// `node` is replaced by the name of the node before people or conditions see the value.
-  case none, bool(Bool), int(Int), text(String), node(NodeID), time(Duration), percent(ppm: Int), number(
-    Double)
-  case clock([Int]), list([Value]), table([[Value]])
+  case none
+  case bool(Bool)
+  case int(Int)
+  case text(String)
+  /// A node. The engine replaces this with the node's name before users or conditions see it.
+  case node(NodeID)
+  case time(Duration)
+  /// A fraction in parts per million, displayed as a percentage.
+  case percent(ppm: Int)
+  case number(Double)
+  /// A vector clock.
+  case clock([Int])
+  case list([Value])
+  /// An array of rows.
+  case table([[Value]])
 }
 
-/// The meaning of a node's badge for the screen. The theme chooses a colour for it.
+/// The emphasis of a node's badge. The theme maps each tone to a color.
 public enum Tone: Sendable { case plain, strong, waiting, bad }
 
-/// One named value of a node's inspection or disk.
+/// A named value in a node's state, on its disk or in a message.
 public struct Field: Hashable, Sendable {
   public let name: String
   public let value: Value
+
   package init(name: String, value: Value) {
     self.name = name
     self.value = value
   }
 }
 
-/// A type that says itself what people read of it, for parts of messages and for disks. All other types are
-/// read by reflection, with the names of their stored properties.
+/// A disk or message component that chooses which fields to display.
+///
+/// Types that don't conform are displayed by reflection, using the names of their stored properties.
 package protocol Readable {
-  /// The fields in the order in which people read them. A list of things is a table with one row each.
+  /// The fields in display order. Represent a list of records as a `Value.table` with one row each.
   var fields: [Field] { get }
 }
 
-/// What people, lessons and golden files can see of a node: a badge, such as its role, and its fields in
-/// order. The badge has at most five characters.
+/// A node's visible state at one moment: its badge and the values of its fields.
 public struct Inspection: Equatable, Sendable {
+  /// A label of at most five characters, such as the node's role.
   public let badge: String
   public let tone: Tone
   public let fields: [Field]
-  /// Whether the node has no part in the system as it is set. The picture of the cluster leaves it out.
+  /// Whether the current settings leave the node unused, in which case the cluster diagram omits it.
   public let isSpare: Bool
+
   public init(
     badge: String, tone: Tone = .plain, isSpare: Bool = false, _ fields: KeyValuePairs<String, Value>
   ) {
@@ -42,17 +56,20 @@ public struct Inspection: Equatable, Sendable {
     self.isSpare = isSpare
     self.fields = fields.map { Field(name: $0.key, value: $0.value) }
   }
+
   init(badge: String, tone: Tone, isSpare: Bool = false, fields: [Field]) {
     self.badge = badge
     self.tone = tone
     self.isSpare = isSpare
     self.fields = fields
   }
+
+  /// The value of the named field, or nil if there's no such field.
   public subscript(name: String) -> Value? { fields.first { $0.name == name }?.value }
 }
 
 extension Value {
-  /// The value with the names of nodes in place of their ids.
+  /// Returns the value with every node ID replaced by that node's name.
   func named(in roster: Roster) -> Value {
     switch self {
     case .node(let id): .text(roster.name(id))
@@ -72,7 +89,7 @@ extension Inspection {
 }
 
 extension Value: CustomStringConvertible {
-  /// The value as commands write it: `on`, `12`, `250ms`, `1%`, `[1 2 3]`.
+  /// The value in command syntax: `on`, `12`, `250ms`, `1%`, `[1 2 3]`.
   public var description: String {
     switch self {
     case .none: "-"
@@ -92,24 +109,24 @@ extension Value: CustomStringConvertible {
   }
 }
 
-/// Parts per million as an exact percentage with at most four decimals: `1%`, `0.25%`.
+/// Formats parts per million as an exact percentage with up to four decimal places: `1%`, `0.25%`.
 public func percentText(ppm: Int) -> String {
-  let (whole, rest) = ppm.quotientAndRemainder(dividingBy: 10_000)
-  guard rest != 0 else { return "\(whole)%" }
-  var decimals = String(rest + 10_000).dropFirst()
+  let (whole, fraction) = ppm.quotientAndRemainder(dividingBy: 10_000)
+  guard fraction != 0 else { return "\(whole)%" }
+  var decimals = String(fraction + 10_000).dropFirst()
   while decimals.hasSuffix("0") { decimals.removeLast() }
   return "\(whole).\(decimals)%"
 }
 
 extension Duration {
-  /// The duration in the largest unit that gives an integer: `2s`, `1500ms`, `40us`, `0s`.
+  /// The duration in the largest unit that divides it evenly: `2s`, `1500ms`, `40us`, `0s`.
   public var text: String {
-    let all = inMicroseconds
-    if all == 0 { return "0s" }
+    let total = inMicroseconds
+    if total == 0 { return "0s" }
     let units: [(Int64, String)] = [
       (86_400_000_000, "d"), (3_600_000_000, "h"), (60_000_000, "m"), (1_000_000, "s"), (1_000, "ms"),
     ]
-    for (size, name) in units where all % size == 0 { return "\(all / size)\(name)" }
-    return "\(all)us"
+    for (size, name) in units where total % size == 0 { return "\(total / size)\(name)" }
+    return "\(total)us"
   }
 }

@@ -5,7 +5,8 @@
 /// no longer needs.
 public protocol Monitor<Process>: Sendable {
   associatedtype Process: Node
-  /// Takes note of a step, and returns false if that step violates the invariant.
+
+  /// Records a step, and returns false if that step violates the invariant.
   mutating func accepts(_ step: Step<Process>) -> Bool
 }
 
@@ -17,24 +18,26 @@ public struct Step<N: Node> {
     case message(N.Message, from: NodeID)
     case timer(N.Timer)
     case request(N.Request, CallID)
-    /// A message or request that was damaged on its way.
+    /// A message or request that was corrupted in transit.
     case corrupted
   }
+
   public let node: NodeID
   public let trigger: Trigger
   /// The messages that the handler sent to other nodes, whether or not they arrive.
   public let sent: [(message: N.Message, to: NodeID)]
-  /// The requests that the handler answered.
+  /// The requests that the handler replied to.
   public let answered: [CallID]
   /// The time on the node's monotonic clock.
   public let monotonic: Instant
-  /// The node after the step. Use it to see what its users got, where they aren't simulated as clients.
+  /// The node's state after the step. Use it to check results for users that a node simulates internally,
+  /// since they get no replies.
   public let process: N
   /// The number of nodes in the run, including those that are down.
   public let nodeCount: Int
 }
 
-/// A property that a system guarantees, named by a sentence.
+/// A property that a system guarantees. Its name is a sentence, such as "at most one node is the leader".
 public struct Invariant<N: Node>: Sendable {
   public let name: String
   /// Whether the invariant holds, given the nodes that aren't down.
@@ -55,6 +58,7 @@ public struct Invariant<N: Node>: Sendable {
     self.monitor = monitor
   }
 
+  /// Passes a step to the monitor, if any. Once the monitor rejects a step, the invariant stays violated.
   mutating func observe(_ step: Step<N>) {
     guard monitor?.accepts(step) == false else { return }
     monitor = nil

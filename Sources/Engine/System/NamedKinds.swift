@@ -14,6 +14,7 @@ public protocol NamedKinds: Sendable {
   /// Random fault plans pick messages from this list, so reordering them changes what a chaos seed does.
   /// - Precondition: The type is an enum.
   static var kinds: [String] { get }
+
   /// The index of this value's case in `kinds`.
   var kind: Int { get }
 }

@@ -1,64 +1,98 @@
-/// One process of a simulated system. It is a value that changes only in its handlers.
+/// One process in a simulated system: a state machine that reacts to messages, timers and requests.
 ///
-/// A handler runs to its end, and reads only its arguments, the node itself and `io`. A copy is a snapshot.
+/// A node is a value that changes only in its handlers: `start`, `receive`, `wake` and `serve`. Each handler
+/// runs to completion and may use only its arguments, the node's own state and `io`. That keeps runs
+/// deterministic, and makes any copy of a node a snapshot.
 public protocol Node: Sendable {
+  /// The messages that nodes send to each other.
   associatedtype Message: NamedKinds
+
+  /// The node's timers. Values that aren't equal, such as `.retry(1)` and `.retry(2)`, run independently.
   associatedtype Timer: Hashable & NamedKinds
-  /// `Never` if nobody can ask this system for anything.
+
+  /// The requests that clients can send, or `Never` if the system doesn't serve any.
   associatedtype Request: ClientRequest
+
   /// The data that survives a crash.
   associatedtype Disk: Sendable = Void
-  /// What is on the disk now. The engine saves it after each handler, before the handler's messages leave.
+
+  /// The node's durable state. The engine saves it after each handler, before sending the handler's messages.
   var disk: Disk { get }
-  /// What people, lessons and golden files can see of the node, in this order.
+
+  /// The state that's visible to users, lessons and tests, in display order.
   static var fields: [NodeField<Self>] { get }
-  /// The word on the node's card, such as its role. It is empty by default.
+
+  /// A short label for the node's card, such as its role. It's empty by default.
   var badge: Badge { get }
-  /// Called when the node starts, also after a crash.
+
+  /// Called when the node starts, and again each time it restarts after a crash.
   mutating func start(_ io: inout Effects<Self>)
+
   /// Called when a message from another node arrives.
   mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>)
-  /// Called when a timer goes off.
+
+  /// Called when a timer fires.
   mutating func wake(_ timer: Timer, _ io: inout Effects<Self>)
-  /// Called when a request arrives. The node answers it with `io.reply`, now or in a later handler.
+
+  /// Called when a client's request arrives. Respond by passing `call` to `io.reply`, now or in a later
+  /// handler.
   mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>)
-  /// Takes over measurements from the process that ran here before a crash, so that charts have no gap. The
-  /// node must not use them for anything else.
-  mutating func keepMeasures(of last: Self)
+
+  /// Called after a restart to copy statistics from the crashed process, so that charts have no gaps.
+  ///
+  /// A real node would have lost this data, so it must never affect the node's behavior.
+  mutating func keepMeasures(of previous: Self)
 }
 
-extension Node where Disk == Void { public var disk: Void { () } }
+extension Node where Disk == Void {
+  public var disk: Void { () }
+}
+
 extension Node where Request == Never {
   public mutating func serve(_ request: Never, call: CallID, _ io: inout Effects<Self>) {}
 }
+
 extension Node {
   public mutating func start(_ io: inout Effects<Self>) {}
   public mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {}
-  public mutating func keepMeasures(of last: Self) {}
+  public mutating func keepMeasures(of previous: Self) {}
 }
 
-/// A client's request, parsed from the words of the command `op`. It also says how the history counts it.
+/// A client's request, parsed from the arguments of the `op` command.
+///
+/// Its `effect`, `key` and `input` tell the checkers how to interpret the operation.
 public protocol ClientRequest: Sendable {
+  /// The syntax of each kind of request, for help and error messages.
   static var usages: [Usage] { get }
-  /// Returns nil if the words fit none of `usages`. The command is then refused with a list of them.
+
+  /// Parses a request. Returns nil if the words match none of the `usages`, which rejects the command.
   init?(words: [Word])
+
+  /// Whether the request reads, writes or does neither.
   var effect: Operation.Effect { get }
+
+  /// The key that the request reads or writes, if any.
   var key: String? { get }
-  /// The value that a write writes.
+
+  /// The value to write, or nil if the request isn't a write.
   var input: Value? { get }
-  /// The key whose context is sent with the request; nil if it needs none. See `Context`.
+
+  /// The key whose `ClientContext` the client attaches to this request. The default is nil, for none.
   var contextKey: String? { get }
 }
 
-extension ClientRequest { public var contextKey: String? { nil } }
+extension ClientRequest {
+  public var contextKey: String? { nil }
+}
 
-/// What an answer gives a client to keep, for example which versions of a value it has read.
+/// Data that a reply asks the client to send back later, such as the versions of a value that it has read.
 ///
-/// The client keeps the last context of each key. It adds the words to its later requests that ask for the
-/// context of that key, whichever node gets them.
+/// A client remembers the latest context for each key. It appends the `words` to every later request with a
+/// matching `contextKey`, whichever node that request goes to.
 public struct Context: Equatable, Sendable {
   public let key: String
   public let words: [Word]
+
   public init(key: String, words: [Word]) {
     self.key = key
     self.words = words
@@ -67,16 +101,17 @@ public struct Context: Equatable, Sendable {
 
 extension Never: ClientRequest {
   public static var usages: [Usage] { [] }
+
   public init?(words: [Word]) { nil }
   public var effect: Operation.Effect { .none }
   public var key: String? { nil }
   public var input: Value? { nil }
 }
 
-/// One attempt of a client's operation, to which a node can reply.
+/// Identifies one attempt at a client's operation, so that a node can reply to it.
 public struct CallID: Hashable, Sendable {
-  /// The number of the operation, counted from 0 in its run.
+  /// The operation's number within the run, starting at 0. Retries have the same number.
   public let number: Int
-  /// Which attempt of the client this is, counted from 1.
+  /// The attempt's number, starting at 1.
   public let attempt: Int
 }

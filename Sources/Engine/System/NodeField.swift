@@ -1,27 +1,40 @@
-/// One named value that people, lessons and golden files can see of a node.
+/// A named piece of a node's state that's visible to users, lessons and tests.
 ///
-/// It may be computed after every event, so it must be cheap.
+/// It may be evaluated after every event, so keep it cheap.
 public struct NodeField<N: Node>: Sendable {
   let schema: FieldSchema
   let value: @Sendable (N) -> Value
+
+  /// Creates a field.
+  ///
   /// - Parameters:
-  ///   - god: whether only an observer who sees all nodes can know the value.
-  ///   - belief: what the field claims about other nodes.
+  ///   - name: The name that conditions and the inspector use.
+  ///   - type: The type of the value, which conditions are checked against.
+  ///   - summary: A short description, shown by `netsplit inspect`.
+  ///   - needsGlobalView: Whether only an omniscient observer could know the value.
+  ///   - belief: What the field claims about other nodes, if anything.
+  ///   - value: Reads the field from a node.
   public init(
-    _ name: String, _ type: ValueType, _ sentence: String, god: Bool = false, believes belief: Belief? = nil,
+    _ name: String, _ type: ValueType, _ summary: String, god: Bool = false, believes belief: Belief? = nil,
     _ value: @escaping @Sendable (N) -> Value
   ) {
-    schema = FieldSchema(name, type, sentence, god: god, believes: belief)
+    schema = FieldSchema(name, type, summary, god: god, believes: belief)
     self.value = value
   }
 }
 
-/// A word of at most five characters on the card of a node, and how the screen shows the node.
+/// The label on a node's card, such as its role, and how to emphasize it.
 public struct Badge: Sendable {
   let text: String
   let tone: Tone
   let isSpare: Bool
-  /// - Parameter isSpare: whether the node has no part in the system as it is set.
+
+  /// Creates a badge.
+  ///
+  /// - Parameters:
+  ///   - text: At most five characters.
+  ///   - tone: The emphasis, which determines the color.
+  ///   - isSpare: Whether the current settings leave the node unused, so the cluster diagram should omit it.
   public init(_ text: String = "", tone: Tone = .plain, isSpare: Bool = false) {
     self.text = text
     self.tone = tone
@@ -31,13 +44,14 @@ public struct Badge: Sendable {
 
 extension Node {
   public var badge: Badge { Badge() }
-  /// The badge and the values of all fields.
+
+  /// The node's current badge and field values.
   public var inspection: Inspection {
-    let all = Self.fields
+    let definitions = Self.fields
     let badge = badge
     var fields: [Field] = []
-    fields.reserveCapacity(all.count)
-    for field in all { fields.append(Field(name: field.schema.name, value: field.value(self))) }
+    fields.reserveCapacity(definitions.count)
+    for field in definitions { fields.append(Field(name: field.schema.name, value: field.value(self))) }
     return Inspection(badge: badge.text, tone: badge.tone, isSpare: badge.isSpare, fields: fields)
   }
 }

@@ -1,4 +1,4 @@
-/// The memory of a node at some moment. It is kept to find out later whether the memory has changed.
+/// An opaque snapshot of a node's in-memory state, used to detect whether it has changed since.
 public struct NodeMemory: Sendable {
   let kept: any Sendable
 }
@@ -8,18 +8,18 @@ extension Simulation {
     id.index < core.nodeCount ? NodeMemory(kept: processes[id.index]) : nil
   }
 
-  /// Whether the memory of a node is certainly unchanged; false means that it may have changed.
+  /// Returns true if the node definitely hasn't changed since the snapshot, and false if it may have.
   ///
-  /// It compares the bytes of both values. This is enough, because objects that the kept value refers to
-  /// cannot change in place.
+  /// Comparing bytes is enough: the snapshot keeps the node's copy-on-write storage shared, so any mutation
+  /// changes a pointer.
   public func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool {
-    guard let kept = memory.kept as? N, id.index < core.nodeCount else { return false }
-    return withUnsafeBytes(of: kept) { old in
+    guard let snapshot = memory.kept as? N, id.index < core.nodeCount else { return false }
+    return withUnsafeBytes(of: snapshot) { old in
       withUnsafeBytes(of: processes[id.index]) { new in old.elementsEqual(new) }
     }
   }
 
-  /// The fields of a node's disk. If the disk is not `Readable`, they are its stored properties.
+  /// Returns the fields of a node's disk. Unless it's `Inspectable`, these are its stored properties.
   public func disk(of id: NodeID) -> [Field] {
     guard id.index < core.nodeCount, let disk = disks[id.index].content else { return [] }
     if let disk = disk as? any Readable {
@@ -33,14 +33,14 @@ extension Simulation {
   }
 }
 
-/// The name of a property in plain words: `torn` for `isTorn`, `voted for` for `votedFor`.
+/// Converts a property name to a label: `isTorn` becomes `torn`, and `votedFor` becomes `voted for`.
 private func plainName(_ name: String) -> String {
-  var words = ""
+  var label = ""
   for character in name {
-    if character.isUppercase { words += " " }
-    words += character.lowercased()
+    if character.isUppercase { label += " " }
+    label += character.lowercased()
   }
-  return words.hasPrefix("is ") ? String(words.dropFirst(3)) : words
+  return label.hasPrefix("is ") ? String(label.dropFirst(3)) : label
 }
 
 extension World {
@@ -56,9 +56,9 @@ extension World {
 }
 
 extension Value {
-  /// Converts a part of a disk to a value that people can read.
-  init(reflecting part: Any) {
-    switch part {
+  /// Converts an arbitrary value, such as a property of a disk, for display.
+  init(reflecting subject: Any) {
+    switch subject {
     case let value as Bool: self = .bool(value)
     case let value as any FixedWidthInteger: self = .int(Int(truncatingIfNeeded: value))
     case let value as String: self = .text(value)
@@ -67,11 +67,11 @@ extension Value {
     case let value as Instant: self = .time(value - .zero)
     case let value as [Any]: self = .list(value.map(Value.init(reflecting:)))
     default:
-      let mirror = Mirror(reflecting: part)
+      let mirror = Mirror(reflecting: subject)
       if mirror.displayStyle == .optional {
         self = mirror.children.first.map { Value(reflecting: $0.value) } ?? .none
       } else {
-        self = .text(String(describing: part))
+        self = .text(String(describing: subject))
       }
     }
   }

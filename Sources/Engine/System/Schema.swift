@@ -1,81 +1,91 @@
 /// The type of a field, a parameter or a condition.
 public indirect enum ValueType: Hashable, Sendable {
   case bool, int, time, percent, number, text, node, clock, any
-  /// One of these words, as in `role == primary`.
+  /// One of a fixed set of words, as in `role == primary`.
   case symbol([String])
   case list(ValueType)
 }
 
-/// A field that a condition can read, with its type and a sentence for `netsplit inspect`.
+/// Describes a value that conditions can read: a node's field, a table's column or a run-wide metric.
 public struct FieldSchema: Equatable, Sendable {
   public let name: String
   public let type: ValueType
+  /// A short description, shown by `netsplit inspect`.
   public let sentence: String
-  /// Whether only an observer who sees all nodes can know the field. Goals can use it, but the view of a
-  /// single node never shows it.
+  /// Whether only an omniscient observer could know the value. Goals can use such a field, but it's hidden
+  /// when the screen shows a single node's view.
   public let needsGlobalView: Bool
-  /// What the field claims about other nodes; nil if it claims nothing.
+  /// What the field claims about other nodes, if anything.
   public let belief: Belief?
+
   public init(
-    _ name: String, _ type: ValueType, _ sentence: String, god: Bool = false, believes belief: Belief? = nil
+    _ name: String, _ type: ValueType, _ summary: String, god: Bool = false, believes belief: Belief? = nil
   ) {
     self.name = name
     self.type = type
-    self.sentence = sentence
-    needsGlobalView = god
+    self.sentence = summary
+    self.needsGlobalView = god
     self.belief = belief
   }
 }
 
-/// A claim of a node about the world outside the node. It can be compared with the truth.
+/// What a node's field claims about the rest of the system. The inspector compares it with the truth.
 public enum Belief: Equatable, Sendable {
-  /// The node that the field names is up, and has this word in its field `role`.
+  /// The field names a node that is up and whose `role` field has this value.
   case role(String)
-  /// No node has a later value in its field of the same name.
+  /// No other node has a later value in the same field.
   case latest
 }
 
-/// A table that a condition can read. `World.rows(of:)` returns the values of a row in the order of `fields`.
+/// Describes a table that conditions can read. The values in each row are in the order of `fields`.
 public struct TableSchema: Equatable, Sendable {
   public let name: String
   public let sentence: String
   public let fields: [FieldSchema]
-  public init(_ name: String, _ sentence: String, _ fields: [FieldSchema]) {
+
+  public init(_ name: String, _ summary: String, _ fields: [FieldSchema]) {
     self.name = name
-    self.sentence = sentence
+    self.sentence = summary
     self.fields = fields
   }
+
+  /// Returns the index of the named column, or nil if there's no such column.
   public func index(of field: String) -> Int? { fields.firstIndex { $0.name == field } }
 }
 
-/// The syntax of a request for the command `op`, such as `write KEY VALUE`.
+/// The syntax of one kind of client request, such as `write KEY VALUE`.
 public struct Usage: Equatable, Sendable {
+  /// The request's first word, such as `write`.
   public let kind: String
+  /// Placeholders for the remaining words, such as `KEY` and `VALUE`.
   public let arguments: [String]
   public let sentence: String
-  /// Whether a healthy system may refuse every such request, as a bank refuses to pay from an empty account.
+  /// Whether even a healthy system may refuse every such request, like a payment from an empty account.
   public let mayBeRefused: Bool
-  public init(_ kind: String, _ arguments: [String] = [], _ sentence: String, mayBeRefused: Bool = false) {
-    self.mayBeRefused = mayBeRefused
+
+  public init(_ kind: String, _ arguments: [String] = [], _ summary: String, mayBeRefused: Bool = false) {
     self.kind = kind
     self.arguments = arguments
-    self.sentence = sentence
+    self.sentence = summary
+    self.mayBeRefused = mayBeRefused
   }
+
   public var text: String { ([kind] + arguments).joined(separator: " ") }
 }
 
-/// A parameter of a system, as the settings and the command `set` show it.
+/// A system's parameter and its value, as shown by the settings panel and the `set` command.
 public struct ParameterSchema: Equatable, Sendable {
   public let name: String
   public let type: ValueType
   public let sentence: String
-  /// The values that `set` accepts, in words: `100ms to 10s`.
+  /// The allowed values in words, such as `100ms to 10s`.
   public let range: String
   public let value: Value
-  /// The range of an integer, or of a time in microseconds; nil if the type sets the only limit.
+  /// The allowed range of an integer, or of a duration in microseconds. Nil for other types.
   let limits: ClosedRange<Int64>?
-  /// Whether it is the number of nodes, which stays the same for a whole run.
+  /// Whether this is the number of nodes, which is fixed for the whole run.
   public let isNodeCount: Bool
+
   public init(
     name: String, type: ValueType, sentence: String, range: String, value: Value,
     limits: ClosedRange<Int64>? = nil, isNodeCount: Bool = false
@@ -88,45 +98,51 @@ public struct ParameterSchema: Equatable, Sendable {
     self.limits = limits
     self.isNodeCount = isNodeCount
   }
+
+  /// Returns false if the value is an integer or duration outside `limits`. Doesn't check its type.
   package func isInRange(_ value: Value) -> Bool {
-    switch value {
-    case .int(let number): limits?.contains(Int64(number)) ?? true
-    case .time(let time): limits?.contains(time.inMicroseconds) ?? true
+    guard let limits else { return true }
+    return switch value {
+    case .int(let number): limits.contains(Int64(number))
+    case .time(let time): limits.contains(time.inMicroseconds)
     default: true
     }
   }
 }
 
-/// Everything in a system that a text can name. Lessons are checked against it, so it is known without a run.
+/// Everything about a system that commands, conditions and lessons can refer to by name.
 ///
-/// It never changes. It is a class because nearly every value of the program holds one, and each copy of such
-/// a value would otherwise count some thirty references.
+/// It's available without running the system, so lessons can be validated against it. It's an immutable class
+/// because many values hold one, and copying a struct would retain about thirty references.
 public final class Schema: Sendable {
   public let description: SystemDescription
-  /// The parameters with their default values. `World.parameters` has the values of a run.
+  /// The parameters with their default values. For a run's current values, see `World.parameters`.
   public let parameters: [ParameterSchema]
   public let requests: [Usage]
-  /// The kinds of message that nodes send to each other. Requests and replies are not included.
+  /// The kinds of message that nodes send to each other, excluding client requests and replies.
   public let messageKinds: [String]
   public let timers: [String]
-  /// The fields of the nodes' inspections.
+  /// The fields that each node exposes.
   public let nodeFields: [FieldSchema]
-  /// Numbers of the whole run, which conditions read by their name alone.
+  /// The run-wide values that conditions can read: the built-in ones, the system's metrics, then its
+  /// parameters.
   public let globals: [FieldSchema]
+  /// The built-in tables, followed by the system's own.
   public let tables: [TableSchema]
   public let series: [SeriesSchema]
-  /// Whether the system defines damaged messages, and torn writes.
+  /// Whether the system supports the `corrupt` command.
   public let hasDamage: Bool
+  /// Whether the system supports `crash ... torn`.
   public let hasTornWrite: Bool
   public let guarantees: Guarantees
-  /// Whether a key holds only its last write. If not, it holds the list of all its writes.
+  /// Whether a write replaces the key's previous value. If not, a key holds a list of all its writes.
   public let keepsOnlyLastWrite: Bool
-  /// Whether a read returns the value of one register.
+  /// Whether a read returns a single register's value, as opposed to several concurrent values.
   public let hasOrderedReads: Bool
+
   public init(
     description: SystemDescription, parameters: [ParameterSchema], requests: [Usage], messageKinds: [String],
-    timers: [String],
-    nodeFields: [FieldSchema], globals: [FieldSchema], tables: [TableSchema],
+    timers: [String], nodeFields: [FieldSchema], globals: [FieldSchema], tables: [TableSchema],
     series: [SeriesSchema] = [], hasDamage: Bool = false, hasTornWrite: Bool = false,
     guarantees: Guarantees = Guarantees(), keepsOnlyLastWrite: Bool = true, hasOrderedReads: Bool = true
   ) {
@@ -145,42 +161,52 @@ public final class Schema: Sendable {
     self.keepsOnlyLastWrite = keepsOnlyLastWrite
     self.hasOrderedReads = hasOrderedReads
   }
-  /// All kinds of message in a run: those between nodes, one for each kind of request, and `reply`.
+
+  /// Every kind of message in a run: those between nodes, then the kinds of request, then `reply`.
   public var allMessageKinds: [String] { messageKinds + requests.map(\.kind) + ["reply"] }
 }
 
-/// How the screen arranges the nodes of a system.
+/// How the cluster diagram arranges a system's nodes.
 public enum Shape: String, Sendable { case ring, row, tiers, regions, tree }
 
-/// The description of a system: its name, its sources, and what the screen needs to show it.
+/// A system's metadata: its name, its sources, its default participants, and hints for drawing it.
 public struct SystemDescription: Equatable, Sendable {
-  /// Lower-case words with dashes, such as `heartbeat-failover`.
+  /// The identifier that users type, in kebab case: `heartbeat-failover`.
   public let name: String
-  /// The version of the system's behaviour. It is raised when the same commands no longer give the same run.
+  /// The version of the system's behavior. Increment it whenever the same seed and commands would produce a
+  /// different run.
   public let version: Int
   public let title: String
   public let summary: String
+  /// The papers or documentation that the model is based on.
   public let sources: [String]
-  /// One sentence on what the model leaves out.
+  /// What the model leaves out, in one sentence.
   public let leftOut: String
   public let shape: Shape
+  /// The names of the default nodes.
   public let nodes: [String]
+  /// The default clients.
   public let clients: [Client]
-  /// Operations that a newcomer would try, in the words of the system's requests.
+  /// Sample requests, such as `read greeting`. They're suggested to users and used to generate workloads.
   public let examples: [String]
-  /// The field of a node that has its epoch or term. It decides the colour of the node.
+  /// The node field that holds the epoch or term, if any. It determines the node's color.
   public let epoch: String?
-  /// The value of the field `role` on a node that leads, such as `primary`; nil if no node leads.
+  /// The value of a leader's `role` field, such as `primary`, or nil if the system has no leader.
   public let leader: String?
-  /// The field that is drawn as a strip of marks, such as a log in one line.
+  /// The node field to draw as a one-line strip on each card, such as the node's log.
   public let strip: String?
-  /// What only messages move from node to node, such as `coins`: a field of the nodes, and a kind of message
-  /// whose first value is the amount. So it can be counted at any snapshot of the system.
+
+  /// The name of a quantity whose total is the same in every consistent snapshot, such as `coins`.
+  ///
+  /// It must name both a node field and a kind of message whose first value is the amount in transit.
   public let conserved: String?
-  /// The first of the nodes that decide by majority: they are this one and all after it. Nil if nobody votes.
+
+  /// The index of the first node that takes part in majority votes. All later nodes vote too. Nil if the
+  /// system doesn't vote.
   public let firstVoter: Int?
   /// How many nodes, counting from the first, store replicas of the data. Nil if they all do.
   public let replicaCount: Int?
+
   public init(
     name: String, version: Int, title: String, summary: String, sources: [String], leftOut: String,
     shape: Shape, nodes: [String], clients: [Client] = [], examples: [String] = [], epoch: String? = nil,

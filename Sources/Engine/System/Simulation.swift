@@ -1,31 +1,35 @@
-/// A running system as one value: its nodes with their memories and disks, and the `Core` with everything
-/// that does not depend on the system. A copy is a snapshot.
+/// The complete state of a running system. It's a value, so any copy is a snapshot.
 ///
-/// This type is compiled for each system, so it is small: it only runs handlers and passes on their effects.
+/// It holds the parts whose types depend on the system (nodes, disks, messages and timers) and leaves the
+/// rest to `Core`. Because it's specialized for every system, it does as little as possible: it calls
+/// handlers and forwards their effects to the core.
 public struct Simulation<S: System>: Sendable {
   public typealias N = S.Process
 
   var core: Core
-  /// The system with the current values of its parameters.
+  /// The system with its current settings.
   public internal(set) var system: S
-  /// After a crash, a node keeps the state that it had before the crash.
+  /// The nodes' in-memory state. A crashed node's last state stays here until it restarts.
   var processes: UniqueBuffer<N>
   var disks: UniqueBuffer<SavedDisk<N>>
-  /// The messages between nodes, at the index `SentMessage.content`.
+  /// The contents of the messages between nodes, indexed by `SentMessage.content`.
   var messages = ChunkedArray<N.Message>()
-  /// The timers of each node, with the same indexes as `NodeSlot.timers`.
+  /// Each node's timers, parallel to `NodeSlot.timers`.
   var timers: UniqueBuffer<[N.Timer]>
-  /// The argument `io` of all handlers. It is used again and again, so that an event allocates no memory.
+  /// The `io` argument for all handlers. Reusing it avoids allocating for each event.
   private var io: Effects<N>
   private var invariants: [Invariant<N>]
   private let hasMonitors: Bool
   private var latestEpoch = Int.min
-  /// The function that executes events. It is created where the type of the system is known, so the compiler
-  /// can specialise it. This makes it 5 to 20 times faster, also for callers that only know a `World`.
+  /// Calls `runEventLoop`. The closure is created where the system's concrete type is known, so callers that
+  /// only have a `World` still get specialized code, which is 5 to 20 times faster.
   private let execution: @Sendable (inout Simulation, Instant, Int) -> Void
 
+  /// Creates a simulation at time zero, with every node booted and scheduled to start.
   public init(_ system: S, setup: Setup) {
-    self.init(system, setup: setup) { $0.executeAll(until: $1, mostEvents: $2) }
+    self.init(system, setup: setup) { simulation, end, maxEvents in
+      simulation.executeAll(until: end, mostEvents: maxEvents)
+    }
   }
 
   @_semantics("optimize.sil.specialize.generic.never")
@@ -49,13 +53,14 @@ public struct Simulation<S: System>: Sendable {
     readSettings()
     for id in nodes { noteEpoch(of: id.index) }
   }
+
   private static func nodes(of setup: Setup) -> [NodeID] { setup.roster.nodes.indices.map(NodeID.init) }
 
   // MARK: Events
 
   public mutating func run(until end: Instant, mostEvents: Int) -> Bool {
-    let execution = execution
-    execution(&self, end, mostEvents)
+    let loop = execution
+    loop(&self, end, mostEvents)
     core.skipOvertaken()
     return core.isOver(until: end)
   }
@@ -68,12 +73,12 @@ public struct Simulation<S: System>: Sendable {
       let handlerCall = core.advance(until: end.microseconds, mostEvents: mostEvents)
       if handlerCall.event == .end { break }
       run(handlerCall)
-      // Invariants are checked after whole events, not between two handlers of the same event.
+      // One event can run several handlers, so wait for the last of them before checking invariants.
       if hasInvariants, core.pendingWork.isEmpty { checkInvariants() }
     }
   }
 
-  /// Begins or ends a batch of writes to every `UniqueBuffer`. Don't take a snapshot during a batch.
+  /// Starts or ends a batch of writes to every `UniqueBuffer`. Don't take a snapshot during a batch.
   private mutating func setExclusive(_ isExclusive: Bool) {
     core.setExclusive(isExclusive)
     processes.setExclusive(isExclusive)
@@ -88,7 +93,8 @@ public struct Simulation<S: System>: Sendable {
   private mutating func run(_ handlerCall: HandlerCall) {
     let node = handlerCall.node
     guard handlerCall.event == .receive || handlerCall.event == .wake else {
-      return runRarely(handlerCall, by: node)
+      runRarely(handlerCall, by: node)
+      return
     }
     prepare(node)
     if handlerCall.event == .receive {
@@ -100,7 +106,7 @@ public struct Simulation<S: System>: Sendable {
     finish(handlerCall)
   }
 
-  /// Handles the infrequent events.
+  /// Handles every call other than ordinary messages and timers.
   ///
   /// `@_semantics` compiles this method once instead of specializing it for every system. Here and on `init`,
   /// it saves a quarter of the time that it takes to compile a system's `Simulation`.
@@ -108,7 +114,9 @@ public struct Simulation<S: System>: Sendable {
   @_semantics("optimize.sil.specialize.generic.never")
   private mutating func runRarely(_ handlerCall: HandlerCall, by node: Int) {
     switch handlerCall.event {
-    case .boot: return boot(NodeID(node))
+    case .boot:
+      boot(NodeID(node))
+      return
     case .start:
       prepare(node)
       processes[node].start(&io)
@@ -121,11 +129,14 @@ public struct Simulation<S: System>: Sendable {
         prepare(node)
         processes[node].receive(message, from: NodeID(handlerCall.sender), &io)
       case .request(let words, let call): serve(words, call, by: node)
-      case .reply(let reply, let call): return core.close(call, with: reply)
+      case .reply(let reply, let call):
+        core.close(call, with: reply)
+        return
       }
     case .measure:
-      return core.checkMemory(
+      core.checkMemory(
         nodes: processes.indices.map { (processes[$0], disks[$0]) }, contents: messages.estimatedBytes)
+      return
     case .none, .end, .receive, .wake: return
     }
     finish(handlerCall)
@@ -139,16 +150,18 @@ public struct Simulation<S: System>: Sendable {
     processes[node].serve(request, call: call, &io)
   }
 
-  /// Prepares `io` for a handler of the node.
+  /// Sets up `io` for one of the node's handlers.
   @inline(__always)
   private mutating func prepare(_ node: Int) {
     io.id = NodeID(node)
-    (io.clock, io.monotonic) = core.readClock(of: node)
+    let reading = core.readClock(of: node)
+    io.clock = reading.clock
+    io.monotonic = reading.monotonic
     io.random = core.nodes[node].random
     core.actor = Int32(truncatingIfNeeded: node)
   }
 
-  /// Saves the disk of a node whose handler has ended, then carries out what the handler requested.
+  /// Saves the node's disk after a handler returns, then performs the handler's effects.
   @inline(__always)
   private mutating func finish(_ handlerCall: HandlerCall) {
     let node = handlerCall.node
@@ -175,57 +188,58 @@ public struct Simulation<S: System>: Sendable {
       core.send(content: content, kind: message.kind, from: node, to: target.index)
     case .setTimer(let timer, let delay): core.setTimer(place(of: timer, at: node), of: node, delay: delay)
     case .cancel(let timer):
-      if let place = timers[node].firstIndex(of: timer) { core.nodes[node].timers[place].state = .idle }
-    case .rare(let place): core.perform(io.rare[place], by: node)
+      if let index = timers[node].firstIndex(of: timer) { core.nodes[node].timers[index].state = .idle }
+    case .rare(let index): core.perform(io.rare[index], by: node)
     }
   }
 
-  /// The index of a timer. A new timer gets a free slot if there is one, otherwise a new slot.
+  /// Returns the index of a timer's slot, allocating one if necessary.
   @inline(__always)
   private mutating func place(of timer: N.Timer, at node: Int) -> Int {
-    for place in timers[node].indices where timers[node][place] == timer { return place }
+    for index in timers[node].indices where timers[node][index] == timer { return index }
     return add(timer, at: node)
   }
+
   @inline(never)
   private mutating func add(_ timer: N.Timer, at node: Int) -> Int {
-    let place = core.addTimer(kind: timer.kind, of: node)
-    if place < timers[node].count { timers[node][place] = timer } else { timers[node].append(timer) }
-    return place
+    let index = core.addTimer(kind: timer.kind, of: node)
+    if index < timers[node].count { timers[node][index] = timer } else { timers[node].append(timer) }
+    return index
   }
 
-  /// Records the latest epoch that a node knows, if no node has known it before.
+  /// Records the node's epoch in the trace if it's the highest so far.
   @inline(__always)
   private mutating func noteEpoch(of node: Int) {
-    guard let known = system.epoch(of: processes[node]), known > latestEpoch else { return }
-    latestEpoch = known
-    core.trace.epochs.append(EpochChange(instant: core.now, epoch: known))
+    guard let epoch = system.epoch(of: processes[node]), epoch > latestEpoch else { return }
+    latestEpoch = epoch
+    core.trace.epochs.append(EpochChange(instant: core.now, epoch: epoch))
   }
 
-  // MARK: Promises
+  // MARK: Invariants
 
-  /// The nodes that are not down.
+  /// The nodes that aren't down, including frozen ones.
   var running: [N] {
-    var running: [N] = []
-    running.reserveCapacity(core.nodeCount)
+    var result: [N] = []
+    result.reserveCapacity(core.nodeCount)
     for node in 0..<core.nodeCount where core.nodes[node].condition != .down {
-      running.append(processes[node])
+      result.append(processes[node])
     }
-    return running
+    return result
   }
 
-  /// Shows the monitors what a handler did. Call it before the handler's effects are cleared.
+  /// Reports a handler's step to the monitors. Call this before the handler's effects are cleared.
   @inline(never)
   @_semantics("optimize.sil.specialize.generic.never")
   private mutating func showMonitors(_ handlerCall: HandlerCall) {
     let node = handlerCall.node
-    var sent: [(message: N.Message, to: NodeID)] = []
+    var sentMessages: [(message: N.Message, to: NodeID)] = []
     for index in 0..<io.count {
-      if case .send(let message, let target) = io.requested[index] { sent.append((message, target)) }
+      if case .send(let message, let target) = io.requested[index] { sentMessages.append((message, target)) }
     }
-    var answered: [CallID] = []
-    for case .reply(_, let call) in io.rare { answered.append(call) }
+    var answeredCalls: [CallID] = []
+    for case .reply(_, let call) in io.rare { answeredCalls.append(call) }
     let step = Step(
-      node: NodeID(node), trigger: trigger(of: handlerCall), sent: sent, answered: answered,
+      node: NodeID(node), trigger: trigger(of: handlerCall), sent: sentMessages, answered: answeredCalls,
       monotonic: io.monotonic, process: processes[node], nodeCount: core.nodeCount)
     for index in invariants.indices { invariants[index].observe(step) }
   }
@@ -247,8 +261,8 @@ public struct Simulation<S: System>: Sendable {
   @inline(never)
   private mutating func checkInvariants() {
     let isRunning = { [nodes = core.nodes] (node: Int) in nodes[node].condition != .down }
-    processes.withElements(at: isRunning) { running in
-      core.checkInvariants { [invariants] in invariants[$0].holds(running) }
+    processes.withElements(at: isRunning) { liveNodes in
+      core.checkInvariants { [invariants] in invariants[$0].holds(liveNodes) }
     }
   }
 
@@ -264,7 +278,7 @@ public struct Simulation<S: System>: Sendable {
     }
     core.actor = -1
     try carryOut(command)
-    // A request at a node itself, a restart or a thaw runs handlers that belong to no event.
+    // A restart, a thaw or a request issued directly at a node triggers handlers outside of any event.
     _ = run(until: now, mostEvents: 0)
     if !invariants.isEmpty { checkInvariants() }
   }
@@ -278,7 +292,7 @@ public struct Simulation<S: System>: Sendable {
     }
   }
 
-  /// Checks whether a command can be carried out now, and changes nothing.
+  /// Throws if the command can't be executed in the current state.
   private func check(_ command: Command) throws(CommandError) {
     if let stopReason { throw stopReason }
     switch command {
@@ -334,36 +348,41 @@ public struct Simulation<S: System>: Sendable {
       }
     }
   }
+
   private mutating func readSettings() {
     core.service = system.service.inMicroseconds
     core.detectsCorruption = system.detectsCorruption
   }
 
-  /// Boots a node after a crash. Its handler `start` runs as soon as the command is carried out.
+  /// Recreates a crashed node from its disk. Its `start` handler runs next, as pending work.
   private mutating func boot(_ id: NodeID) {
-    // A node that crashed before its first start has no disk yet, so this is its first boot.
-    let power =
-      disks[id.index].content.map(PowerOn.restart) ?? (core.nodes[id.index].isWiped ? .wiped : .first)
+    let power: PowerOn<N.Disk>
+    if let disk = disks[id.index].content {
+      power = .restart(disk)
+    } else {
+      // A node that crashed before it ever started has no disk yet, so this counts as its first boot.
+      power = core.nodes[id.index].isWiped ? .wiped : .first
+    }
     var node = system.boot(id, nodes: Self.nodes(of: setup), power)
     node.keepMeasures(of: processes[id.index])
     processes[id.index] = node
   }
 }
 
-/// The disk of a node, as the engine has saved it.
+/// The engine's saved copy of a node's disk, which outlives a crash.
 struct SavedDisk<N: Node>: Sendable {
-  /// nil before the first handler has ended, and after a crash that wiped the disk.
+  /// Nil until the node's first handler returns, and after a crash wipes the disk.
   private(set) var content: N.Disk?
-  /// The content as it was before the last handler.
+  /// The content before the last handler ran, which is what survives if its writes weren't synced.
   private var unsynced: N.Disk?
 
-  /// Saves the disk after a handler has ended.
   @inline(__always)
   mutating func save(_ disk: N.Disk) {
     unsynced = content
     content = disk
   }
 
+  /// Applies the data loss that this kind of crash causes.
   mutating func crash(_ kind: CrashKind, _ tornWrite: TornWrite<N>?) {
     switch kind {
     case .plain: break
@@ -375,32 +394,33 @@ struct SavedDisk<N: Node>: Sendable {
 }
 
 extension Core {
-  /// The time on a node's own clock, and the time that its crystal has counted.
+  /// Returns the time on a node's wall clock and on its monotonic clock.
   @inline(__always)
   func readClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
     clocks.showTrueTime ? (now, now) : readWrongClock(of: node)
   }
+
   @inline(never)
   private func readWrongClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
     (clocks[node].reading(at: now), clocks[node].counted(at: now))
   }
 
-  /// Records each invariant that does not hold for the first time. `holds` gets its index.
+  /// Records any newly violated invariants. `holds` evaluates the invariant at the given index.
   @inline(never)
   mutating func checkInvariants(_ holds: (Int) -> Bool) {
     for index in broken.indices where !broken[index] && !holds(index) { recordViolation(of: index) }
   }
 
-  /// Adds a timer that the node has not set before, and returns its index.
+  /// Allocates a slot for a timer, reusing a free one if possible, and returns its index.
   @inline(never)
   mutating func addTimer(kind: Int, of node: Int) -> Int {
     let timer = NodeSlot.Timer(kind: kind)
-    guard let free = nodes[node].timers.firstIndex(where: \.isFree) else {
+    guard let freeSlot = nodes[node].timers.firstIndex(where: \.isFree) else {
       nodes[node].timers.append(timer)
       return nodes[node].timers.count - 1
     }
-    nodes[node].timers[free] = timer
-    return free
+    nodes[node].timers[freeSlot] = timer
+    return freeSlot
   }
 
   @inline(never)
@@ -408,10 +428,10 @@ extension Core {
     switch effect {
     case .reply(let reply, let call): send(reply, to: call, from: node)
     case .note(let note): record(note, by: node)
-    case .crash(let target, let time):
+    case .crash(let target, let downtime):
       precondition((0..<nodeCount).contains(target.index), "a crash of no node")
       schedule(.crash, index: target.index, at: now.microseconds)
-      schedule(.restart, index: target.index, at: now.microseconds + max(0, time.inMicroseconds))
+      schedule(.restart, index: target.index, at: now.microseconds + max(0, downtime.inMicroseconds))
     case .correct(let correction):
       clocks[node].correct(correction, at: now)
       keepClock(of: node, isCorrection: true)

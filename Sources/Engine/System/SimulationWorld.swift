@@ -1,4 +1,4 @@
-/// A simulation as the rest of the program sees it. The core answers whatever does not depend on the system.
+/// The type-erased interface to a simulation. Anything that's independent of the system is left to the core.
 extension Simulation: World {
   public var setup: Setup { core.setup }
   public var schema: Schema { core.schema }
@@ -8,11 +8,13 @@ extension Simulation: World {
   public var nextEventTime: Instant? { core.nextEventTime }
   public var isManual: Bool { core.isManual }
   public var stateBytes: Int { core.stateBytes }
+
   public var stopReason: CommandError? {
-    guard let stop = core.memory.stop else { return nil }
-    let usual = schema.parameters.filter { !$0.isNodeCount && $0.value != global($0.name) }
-    return .runTooLarge(since: stop, usual: usual.map { "\($0.name) \($0.value)" })
+    guard let stopTime = core.memory.stop else { return nil }
+    let changedDefaults = schema.parameters.filter { !$0.isNodeCount && $0.value != global($0.name) }
+    return .runTooLarge(since: stopTime, usual: changedDefaults.map { "\($0.name) \($0.value)" })
   }
+
   public var recovery: Duration { system.recovery }
   public var unmetAssumption: String? { system.unmetAssumption }
   public var restarted: any World { Simulation(system, setup: setup) }
@@ -22,6 +24,7 @@ extension Simulation: World {
     _ = run(until: time, mostEvents: eventCount + 1)
     return true
   }
+
   public mutating func run(until end: Instant) {
     if run(until: end, mostEvents: .max) { core.wait(until: end) }
   }
@@ -29,23 +32,28 @@ extension Simulation: World {
   // MARK: Nodes
 
   public var nodes: [NodeView] { setup.roster.ids.map(node) }
+
   public func node(_ id: NodeID) -> NodeView {
-    core.view(of: id, id.index < core.nodeCount ? processes[id.index].inspection : nil, timers(of: id))
+    let inspection = id.index < core.nodeCount ? processes[id.index].inspection : nil
+    return core.view(of: id, inspection, timers(of: id))
   }
+
   public func condition(of id: NodeID) -> Condition { core.condition(of: id.index) }
   public func lamport(of id: NodeID) -> Int { Int(core.stamps.lamport[id.index]) }
+
   public func timers(of id: NodeID) -> [TimerView] {
     guard id.index < core.nodeCount else { return [] }
-    // Timers that only have names carry nothing that tells them apart.
+    // A `CaseIterable` timer has no associated values, so skip the reflection.
     let describer = N.Timer.self is any CaseIterable.Type ? nil : Describer(roster: setup.roster)
     let slots = core.nodes[id.index].timers
-    return slots.indices.filter { slots[$0].state == .running }.map { place in
+    return slots.indices.filter { slots[$0].state == .running }.map { slot in
       TimerView(
-        name: schema.timers[slots[place].kind],
-        about: describer?.particular(of: timers[id.index][place]) ?? "",
-        set: Instant(microseconds: slots[place].set), due: Instant(microseconds: slots[place].due))
+        name: schema.timers[slots[slot].kind],
+        about: describer?.particular(of: timers[id.index][slot]) ?? "",
+        set: Instant(microseconds: slots[slot].set), due: Instant(microseconds: slots[slot].due))
     }
   }
+
   public func clockChanges(of id: NodeID) -> [ClockChange] { core.trace.clocks.filter { $0.node == id } }
   public var epochCount: Int { core.trace.epochs.count }
   public func epochChange(_ index: Int) -> EpochChange { core.trace.epochs[index] }
@@ -65,33 +73,39 @@ extension Simulation: World {
   public func traceLine(_ index: Int) -> TraceView { core.traceLine(index, payloads) }
   public func traceKind(_ index: Int) -> TraceView.Kind { TraceView.Kind(core.trace.records[index].kind) }
   public func traceEvent(_ index: Int) -> TraceEvent { core.traceEvent(index) }
-  public func losses(since oldest: Instant, among most: Int) -> [Int] {
-    core.losses(since: oldest, among: most)
+
+  public func losses(since start: Instant, among limit: Int) -> [Int] {
+    core.losses(since: start, among: limit)
   }
+
   public var landmarkCount: Int { core.trace.landmarks.count }
   public func landmark(_ index: Int) -> Int { Int(core.trace.landmarks[index]) }
   public var ignoredCommands: [IgnoredCommand] { core.ignoredCommands }
   public var digest: UInt64 { digest(stride: 1) }
+
   public func digest(stride: Int) -> UInt64 {
     core.digest(of: nodes.map(\.inspection), payloads, stride: stride)
   }
 
-  // MARK: Operations and promises
+  // MARK: Operations and guarantees
 
   public var history: [Operation] { Array(core.operations) }
   public var operationCount: Int { core.operations.count }
   public func operation(_ number: Int) -> Operation { core.operations[number] }
   public func initial(of key: String) -> Value { S.initial(of: key) }
+
   public var violations: [String] {
-    zip(core.broken, schema.guarantees.invariants).filter(\.0).map(\.1)
+    zip(core.broken, schema.guarantees.invariants).compactMap { isViolated, name in isViolated ? name : nil }
   }
+
   public var progressProperties: [Int] {
-    let running = running
-    return S.progressProperties.map { $0.count(running) }
+    let liveNodes = running
+    return S.progressProperties.map { $0.count(liveNodes) }
   }
+
   public var unmetEventualInvariants: [String] {
-    let running = running
-    return S.eventualInvariants.filter { !$0.holds(running) }.map(\.name)
+    let liveNodes = running
+    return S.eventualInvariants.filter { !$0.holds(liveNodes) }.map(\.name)
   }
 
   // MARK: Conditions and charts
@@ -99,6 +113,7 @@ extension Simulation: World {
   public var parameters: [ParameterSchema] {
     S.parameters.map { $0.schema(of: system) } + (isManual ? [core.scheduling] : [])
   }
+
   public func rows(of table: String, columns: Columns) -> [[Value]]? {
     if table == "nodes" {
       return core.nodeRows(columns) { node, field in N.fields[field].value(processes[node]) }
@@ -109,6 +124,7 @@ extension Simulation: World {
     guard let index = schema.indexOfOwnTable(table) else { return nil }
     return core.named(S.tables[index].rows(self))
   }
+
   public func global(_ name: String) -> Value? {
     if let value = core.global(name) { return value }
     guard let index = schema.indexOfOwnGlobal(name) else { return nil }
@@ -116,14 +132,15 @@ extension Simulation: World {
     if index < metrics.count { return metrics[index].value(self).named(in: setup.roster) }
     return S.parameters[index - metrics.count].read(system)
   }
+
   public func series(_ name: String) -> [Int] {
     S.series.first { $0.schema.name == name }?.values(self) ?? []
   }
 }
 
-/// What the figures, tables and series of a system can read of its nodes.
+/// Accessors for a system's metrics, tables and series.
 extension Simulation {
-  /// All nodes of the system, in the order of their ids.
+  /// The memory and disk of every node, ordered by ID.
   public var replicas: [Replica<N>] {
     processes.indices.map { node in
       Replica(
@@ -131,29 +148,34 @@ extension Simulation {
         disk: disks[node].content)
     }
   }
-  /// The process at a node. If the node is down, this is the process as it was before the crash, because
-  /// measurements must not end with a crash.
+
+  /// Returns a node's state, or nil for a client.
+  ///
+  /// If the node is down, this is its state just before the crash, so that its statistics remain available.
   public func process(lastAt node: NodeID) -> N? {
     node.index < core.nodeCount ? processes[node.index] : nil
   }
-  /// When the messages arrived that wait at a node because it is frozen or busy, in the order of arrival.
+
+  /// Returns the arrival times of the messages that are queued at a frozen or busy node, oldest first.
   public func arrivals(waitingAt node: NodeID) -> [Instant] {
     node.index < core.nodeCount ? core.arrivals(waitingAt: node.index) : []
   }
-  /// How far a node's own clock is ahead of true time.
+
+  /// Returns how far a node's clock is ahead of true time. The result is negative if it's behind.
   public func clockError(of id: NodeID) -> Duration { core.clocks[id.index].error(at: now) }
 }
 
 extension Core {
   fileprivate func arrivals(waitingAt node: Int) -> [Instant] {
-    nodes[node].waiting.compactMap { waiting in
-      guard case .flight(let flight) = waiting else { return nil }
-      return Instant(microseconds: flights[flight].due)
+    nodes[node].waiting.compactMap { input in
+      guard case .flight(let slot) = input else { return nil }
+      return Instant(microseconds: flights[slot].due)
     }
   }
 }
 
 extension Parameter {
+  /// Describes this parameter, with its current value in `system`.
   func schema(of system: S) -> ParameterSchema {
     ParameterSchema(
       name: name, type: type, sentence: sentence, range: range, value: read(system), limits: limits,

@@ -1,85 +1,137 @@
-/// A model of a distributed system. Its stored properties are its parameters, and `boot` creates its nodes.
+/// A model of a distributed system, such as Raft or a web service behind a load balancer.
+///
+/// A system is a struct whose stored properties are its settings. It must describe itself, create its nodes
+/// and pass changed settings on to them. Every other requirement has a default. `TokenRing` is a small,
+/// complete example.
 public protocol System: Sendable {
+  /// The type of the system's nodes. If they play different roles, this one type covers all of them.
   associatedtype Process: Node
+
+  /// The system's name, sources, default nodes and clients, and how to draw it.
   static var description: SystemDescription { get }
-  /// Creates the system with the default values of all parameters.
+
+  /// Creates the system with its default settings.
   init()
-  /// The parameters that people can change.
+
+  /// The settings that users can change. Each one refers to a stored property by key path.
   static var parameters: [Parameter<Self>] { get }
-  /// Numbers, tables and series for conditions and charts, in addition to those of the engine.
+
+  /// Run-wide values that conditions can read, in addition to the built-in ones.
   static var metrics: [Metric<Self>] { get }
+
+  /// Tables that conditions and views can read, in addition to the built-in ones.
   static var tables: [Table<Self>] { get }
+
+  /// Time series for charts.
   static var series: [Series<Self>] { get }
-  /// The delay of the links between nodes until a command changes it.
+
+  /// The initial one-way delay of the links between nodes. The default is 10 ms.
   static var latency: Duration { get }
-  /// How long a node takes for each event. A node handles one event at a time.
+
+  /// How long a node takes to handle one event, while later events wait in line. The default is zero.
   var service: Duration { get }
-  /// Creates the node `id` of `nodes` when it is switched on.
+
+  /// Creates a node, either at the start of the run or when it restarts after a crash.
+  ///
+  /// - Parameters:
+  ///   - id: The node to create.
+  ///   - nodes: All nodes in the run, including this one.
+  ///   - power: Whether this is the node's first boot and, if not, what survived on its disk.
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Process.Disk>) -> Process
-  /// Applies changed parameters to a node that has started.
+
+  /// Updates a node that has already started, after a setting has changed.
   func adjust(_ node: inout Process)
-  /// The latest epoch that a node knows; nil if `description` names no field for epochs. It is called after
-  /// every handler, so it must be cheap.
+
+  /// Returns the latest epoch (or term) that a node knows of, or nil if the system has no epochs.
+  ///
+  /// Implement this if `description` has an `epochField`. It's called after every handler, so keep it cheap.
   func epoch(of node: Process) -> Int?
+
   /// Properties of the nodes' state or behavior that must hold after every event.
   static var invariants: [Invariant<Process>] { get }
-  /// Guarantees about the clients' operations. They must hold at every moment of a run.
+
+  /// Properties of the clients' operations that must hold throughout a run.
   static var historyGuarantees: [HistoryGuarantee] { get }
-  /// Conditions on the nodes that are not down. They must hold when everything is healed and `settling` has
-  /// passed, and may be false at other times.
+
+  /// Properties of the running nodes that must hold once all faults have healed and `recoveryTime` has
+  /// passed. They may be false at other times.
   static var eventualInvariants: [Invariant<Process>] { get }
-  /// Events that must keep happening from then on, even without requests and faults.
+
+  /// Things that must keep happening once the system has recovered, even without any requests.
   static var progressProperties: [ProgressProperty<Process>] { get }
-  /// How long the system needs to recover completely after the last fault, with the usual parameters.
+
+  /// How long the system may take to recover from the last fault with its default settings. Unless you
+  /// override it, this is 10 s.
   static var settling: Duration { get }
-  /// The same with the present parameters: longer where one of them says how long something takes.
+
+  /// How long the system may take to recover from the last fault with its current settings.
+  ///
+  /// Override this if a setting, such as a timeout, can make recovery exceed `defaultRecoveryTime`.
   var recovery: Duration { get }
-  /// Why the guarantees cannot hold under faults with the present numbers and times; nil if they can.
+
+  /// Explains why the current settings void the guarantees under faults, or is nil if they don't.
   var unmetAssumption: String? { get }
-  /// The kinds of fault under which the guarantees hold, in the order of `FaultKind`.
+
+  /// The kinds of fault under which the guarantees hold, listed in `FaultKind` order. The default is
+  /// `FaultKind.defaultKinds`.
   static var survives: [FaultKind] { get }
-  /// The clients' writes that the system would serve from now on. The disks of crashed nodes count as well.
+
+  /// Returns the client writes that the system would still serve, counting the disks of crashed nodes.
+  ///
+  /// The engine uses this to detect lost writes. By default, every write survives.
   func survivingWrites(in replicas: [Replica<Process>]) -> SurvivingWrites
-  /// What a read of the key returns before the first write to it.
+
+  /// Returns what reading a key yields before it's first written. The default is `Value.none`.
   static func initial(of key: String) -> Value
-  /// Whether a later write to a key replaces the earlier one, so that the earlier one is not lost if it is
-  /// missing. False if every write is kept, as in a log.
+
+  /// Whether a write replaces the key's previous value, as in a register. This is the default.
+  ///
+  /// Return false if writes accumulate, as in a log. Then any acknowledged write that's missing counts as
+  /// lost, even if a later one survives.
   static var keepsOnlyLastWrite: Bool { get }
-  /// Whether a read returns the value of one register, so that an order of the operations can explain it.
-  /// False if a read may return several values side by side.
+
+  /// Whether a read returns a single register's value, so that the history can be checked against a
+  /// sequential order. This is the default.
+  ///
+  /// Return false if a read can return several concurrent values.
   static var hasOrderedReads: Bool { get }
-  /// Damages a message for the command `corrupt`; nil if the model has no damaged messages.
+
+  /// How the `corrupt` command alters a message, or nil if the system doesn't model corruption.
   static var damage: Damage<Process>? { get }
-  /// Whether receivers detect damaged messages and drop them.
+
+  /// Whether receivers detect corrupted messages and drop them, as with a checksum. The default is false.
   var detectsCorruption: Bool { get }
-  /// Damages a disk for the command `crash ... torn`; nil if the model has no torn writes.
+
+  /// How `crash ... torn` damages a disk, or nil if the system doesn't model torn writes.
   static var tornWrite: TornWrite<Process>? { get }
 }
 
-/// The content of a message, as `Damage` gets and returns it.
+/// The content of any kind of message, as the input and output of a `MessageCorruption`.
 public enum Content<N: Node>: Sendable {
+  /// A message between nodes.
   case message(N.Message)
-  /// The words of a client's request. After the damage, they must still be a request of the system.
+  /// The words of a client's request. They must still parse as a request after they're corrupted.
   case request([Word])
+  /// The value in a node's reply to a client.
   case reply(Value)
 }
 
-/// Returns the damaged form of a message.
+/// A function that returns a corrupted version of a message. A result of a different case is ignored.
 public typealias Damage<N: Node> = @Sendable (Content<N>, inout Random) -> Content<N>
 
-/// Returns what a crash in the middle of the last write leaves of a disk.
+/// A function that returns what's left on a disk after a crash in the middle of its last write.
 ///
-/// `before` is the disk before the last handler; nil if it was empty. If that handler wrote nothing, the disk
-/// must stay as it is.
+/// `disk` is the disk after the last handler, and `before` is the disk before it, or nil if it was empty. If
+/// that handler wrote nothing, return `disk` unchanged.
 public typealias TornWrite<N: Node> = @Sendable (_ disk: N.Disk, _ before: N.Disk?) -> N.Disk
 
-/// What a node finds on its disk when it is switched on.
+/// What a node finds on its disk when it boots.
 public enum PowerOn<Disk: Sendable>: Sendable {
-  /// The node is switched on for the first time.
+  /// The node is booting for the first time.
   case first
-  /// The node has crashed, and its disk is still there.
+  /// The node crashed, and its disk survived.
   case restart(Disk)
-  /// The node has crashed, and its disk is empty.
+  /// The node crashed and lost its disk.
   case wiped
 }
 
@@ -108,51 +160,66 @@ extension System {
   public static func initial(of key: String) -> Value { .none }
 }
 
-/// The clients' writes that a state holds.
+/// The client writes that a system would still serve, identified in whichever way is easier for it.
 public enum SurvivingWrites {
-  /// The numbers of the writes, if the state can tell equal writes apart.
+  /// The writes' operation numbers (`CallID.number`). This distinguishes writes with equal content.
   case numbers([Int])
-  /// A function that says whether the state holds a write, judged by its content.
+  /// A predicate that decides from a write's content whether it survives.
   case writes((Operation) -> Bool)
 }
 
-/// A node as `System.held` sees it. `process` is nil while the node is down.
+/// A node's memory and disk, as seen by an observer outside the system.
 public struct Replica<N: Node> {
   public let id: NodeID
+  /// The node's in-memory state, or nil while it's down.
   public let process: N?
+  /// The node's saved disk, or nil if nothing has been saved yet or a crash has wiped it.
   public let disk: N.Disk?
 }
 
-/// Something that must happen again and again: the token arrives somewhere at least every 5 s.
+/// A liveness property of the form "the token arrives somewhere at least every 5 s."
 ///
-/// An invariant sees the nodes at one instant, so it cannot notice that a system has stopped. To check a
-/// recurrence, a copy of the run is played on for the gap, and the count must have grown.
+/// An invariant sees only one instant, so it can't notice that a system has stalled. A progress property is
+/// checked by running a copy of the simulation for `maxGap` and requiring that a counter increases.
 public struct ProgressProperty<N: Node>: Sendable {
   let schema: ProgressPropertySchema
-  /// How often it has happened until now, counted from the nodes that are not down.
   let count: @Sendable ([N]) -> Int
-  public init(_ name: String, atLeastEvery gap: Duration, _ count: @escaping @Sendable ([N]) -> Int) {
-    schema = ProgressPropertySchema(name: name, gap: gap)
+
+  /// Creates a progress property.
+  ///
+  /// - Parameters:
+  ///   - name: What must keep happening, such as "the token arrives somewhere".
+  ///   - maxGap: The longest acceptable time between two occurrences.
+  ///   - count: Returns how often it has happened so far, given the nodes that aren't down.
+  public init(_ name: String, atLeastEvery maxGap: Duration, _ count: @escaping @Sendable ([N]) -> Int) {
+    schema = ProgressPropertySchema(name: name, gap: maxGap)
     self.count = count
   }
 }
 
-/// A parameter of a system that people can change.
+/// A setting that users can change, backed by a stored property of the system.
+///
+/// Create one with `time`, `count`, `nodes`, `flag` or `choice`. Each takes the name that users type, a key
+/// path to the property, the allowed range if there is one, and a short description:
+///
+///     .count("replicas", \.replicas, 1...5, "how many nodes store each key")
 public struct Parameter<S: System>: Sendable {
   public let name: String
   public let type: ValueType
+  /// A short description for the settings panel and help.
   public let sentence: String
+  /// The allowed values in words, such as `100ms to 10s`.
   public let range: String
   package let read: @Sendable (S) -> Value
   /// Sets the parameter. Returns false if the value has the wrong type or is out of range.
   package let write: @Sendable (inout S, Value) -> Bool
-  /// The range as numbers, for the parser of commands: integers, or times in microseconds.
+  /// The allowed range of an integer, or of a duration in microseconds, for the command parser.
   var limits: ClosedRange<Int64>?
-  /// Whether it is the number of nodes. Then it belongs to the scenario, and no command changes it in a run.
+  /// Whether this is the number of nodes, which the scenario fixes for the whole run.
   var isNodeCount = false
   var isFixedAfterStart = false
 
-  /// The same parameter, which can only be set while no time has passed in the run.
+  /// A copy of this parameter that can only be changed before any time has passed in the run.
   public var beforeStart: Parameter {
     var copy = self
     copy.isFixedAfterStart = true
@@ -160,67 +227,78 @@ public struct Parameter<S: System>: Sendable {
   }
 }
 
-// MARK: Kinds of parameter
+// MARK: Creating parameters
 
 extension Parameter {
+  /// Returns a parameter whose value is a duration in the given range.
   public static func time(
-    _ name: String, _ path: WritableKeyPath<S, Duration> & Sendable, _ range: ClosedRange<Duration>,
-    _ sentence: String
+    _ name: String, _ keyPath: WritableKeyPath<S, Duration> & Sendable, _ range: ClosedRange<Duration>,
+    _ summary: String
   ) -> Parameter {
     Parameter(
-      name: name, type: .time, sentence: sentence,
+      name: name, type: .time, sentence: summary,
       range: "\(range.lowerBound.text) to \(range.upperBound.text)",
-      read: { .time($0[keyPath: path]) },
-      write: {
-        guard case .time(let value) = $1, range.contains(value) else { return false }
-        $0[keyPath: path] = value
+      read: { .time($0[keyPath: keyPath]) },
+      write: { system, newValue in
+        guard case .time(let value) = newValue, range.contains(value) else { return false }
+        system[keyPath: keyPath] = value
         return true
       }, limits: range.lowerBound.inMicroseconds...range.upperBound.inMicroseconds)
   }
+
+  /// Returns a parameter whose value is an integer in the given range.
   public static func count(
-    _ name: String, _ path: WritableKeyPath<S, Int> & Sendable, _ range: ClosedRange<Int>, _ sentence: String
+    _ name: String, _ keyPath: WritableKeyPath<S, Int> & Sendable, _ range: ClosedRange<Int>,
+    _ summary: String
   ) -> Parameter {
     Parameter(
-      name: name, type: .int, sentence: sentence, range: "\(range.lowerBound) to \(range.upperBound)",
-      read: { .int($0[keyPath: path]) },
-      write: {
-        guard case .int(let value) = $1, range.contains(value) else { return false }
-        $0[keyPath: path] = value
+      name: name, type: .int, sentence: summary, range: "\(range.lowerBound) to \(range.upperBound)",
+      read: { .int($0[keyPath: keyPath]) },
+      write: { system, newValue in
+        guard case .int(let value) = newValue, range.contains(value) else { return false }
+        system[keyPath: keyPath] = value
         return true
       }, limits: Int64(range.lowerBound)...Int64(range.upperBound))
   }
-  /// The number of nodes. `SystemDescription.nodes` has the usual ones. With another number, the first of
-  /// them take part, or more with names such as `n13`. The engine sets the property before it boots a node.
+
+  /// Returns a parameter for the number of nodes, which the engine sets before it boots any of them.
+  ///
+  /// `SystemDescription.nodes` lists the default nodes. A smaller run uses a prefix of that list, and a
+  /// larger one adds nodes with names like `n13`.
   public static func nodes(
-    _ name: String, _ path: WritableKeyPath<S, Int> & Sendable, _ range: ClosedRange<Int>, _ sentence: String
+    _ name: String, _ keyPath: WritableKeyPath<S, Int> & Sendable, _ range: ClosedRange<Int>,
+    _ summary: String
   ) -> Parameter {
-    var parameter = count(name, path, range, sentence)
+    var parameter = count(name, keyPath, range, summary)
     parameter.isNodeCount = true
     return parameter
   }
+
+  /// Returns a parameter that's either `on` or `off`.
   public static func flag(
-    _ name: String, _ path: WritableKeyPath<S, Bool> & Sendable, _ sentence: String
+    _ name: String, _ keyPath: WritableKeyPath<S, Bool> & Sendable, _ summary: String
   ) -> Parameter {
     Parameter(
-      name: name, type: .bool, sentence: sentence, range: "on or off",
-      read: { .bool($0[keyPath: path]) },
-      write: {
-        guard case .bool(let value) = $1 else { return false }
-        $0[keyPath: path] = value
+      name: name, type: .bool, sentence: summary, range: "on or off",
+      read: { .bool($0[keyPath: keyPath]) },
+      write: { system, newValue in
+        guard case .bool(let value) = newValue else { return false }
+        system[keyPath: keyPath] = value
         return true
       })
   }
-  /// A parameter whose values are the cases of an enum.
+
+  /// Returns a parameter whose values are the raw values of an enum's cases.
   public static func choice<Choice>(
-    _ name: String, _ path: WritableKeyPath<S, Choice> & Sendable, _ sentence: String
+    _ name: String, _ keyPath: WritableKeyPath<S, Choice> & Sendable, _ summary: String
   ) -> Parameter where Choice: RawRepresentable<String> & CaseIterable & Sendable {
     let names = Choice.allCases.map(\.rawValue)
     return Parameter(
-      name: name, type: .symbol(names), sentence: sentence, range: names.joined(separator: " or "),
-      read: { .text($0[keyPath: path].rawValue) },
-      write: {
-        guard case .text(let word) = $1, let value = Choice(rawValue: word) else { return false }
-        $0[keyPath: path] = value
+      name: name, type: .symbol(names), sentence: summary, range: names.joined(separator: " or "),
+      read: { .text($0[keyPath: keyPath].rawValue) },
+      write: { system, newValue in
+        guard case .text(let word) = newValue, let value = Choice(rawValue: word) else { return false }
+        system[keyPath: keyPath] = value
         return true
       })
   }

@@ -1,47 +1,51 @@
-/// A system in the catalog: its schema, and the function that creates a world of it.
-///
-/// It is created from the type of the system, and hides this type from the rest of the program.
+/// A type-erased system: its schema and a way to simulate it.
 public struct SystemEntry: Sendable {
   public let schema: Schema
+  /// Creates a new simulation of the system with its default settings.
   public let make: @Sendable (Setup) -> any World
 
   public init<S: System>(_ type: S.Type) {
     self.init(schema: Schema.of(type)) { Simulation(S(), setup: $0) }
   }
+
   public init(schema: Schema, make: @escaping @Sendable (Setup) -> any World) {
     self.schema = schema
     self.make = make
   }
+
   public var name: String { schema.description.name }
 }
 
-/// Entries are equal if their names and versions are equal, because such entries create equal worlds.
+/// Entries with the same name and version produce identical runs, so they're considered equal.
 extension SystemEntry: Hashable {
   public static func == (a: SystemEntry, b: SystemEntry) -> Bool {
     a.name == b.name && a.schema.description.version == b.schema.description.version
   }
+
   public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 }
 
-/// The systems of the program. The executable passes the catalog on, so other modules need not name any.
+/// The available systems. The executable passes this to other modules, so they don't depend on any system.
 public struct Catalog: Sendable {
-  /// In the order in which lists show them.
+  /// The systems in display order.
   public let all: [SystemEntry]
 
   public init(_ all: [SystemEntry]) { self.all = all }
   public var names: [String] { all.map(\.name) }
   public subscript(name: String) -> SystemEntry? { all.first { $0.name == name } }
-  /// The system with a name that somebody has typed.
+
+  /// Returns the system with the given name, or throws an error that suggests the closest match.
   public func entry(named name: String) throws(UnknownSystem) -> SystemEntry {
     guard let entry = self[name] else { throw UnknownSystem(name: name, known: names) }
     return entry
   }
 }
 
-/// The error for a name that no system in the catalog has.
+/// The error thrown when a name doesn't match any system in the catalog.
 public struct UnknownSystem: Error, Hashable, Sendable, CustomStringConvertible {
   public let name: String
   public let known: [String]
+
   public var description: String {
     "no system \(quotedForMessage(name))\(didYouMean(name, among: known)) "
       + "(systems: \(known.joined(separator: ", ")))"
@@ -49,7 +53,7 @@ public struct UnknownSystem: Error, Hashable, Sendable, CustomStringConvertible 
 }
 
 extension Schema {
-  /// The schema of a system: what it defines itself, and what every system has.
+  /// Returns a system's schema, including the built-in globals and tables.
   public static func of<S: System>(_ type: S.Type) -> Schema {
     let defaults = S()
     let parameters = S.parameters.map { $0.schema(of: defaults) }

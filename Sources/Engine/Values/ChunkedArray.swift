@@ -1,8 +1,8 @@
-/// A list that grows at its end. Its copies share full leaves, so a snapshot after a million elements costs
-/// hardly more than one after ten.
+/// A growable array whose copies share most of their storage, so a snapshot of a million elements costs
+/// little more than a snapshot of ten.
 ///
-/// The elements are in leaves of 512, and the leaves in groups of 64. When a copy grows, it copies at most
-/// one leaf, one group of references to leaves, and the list of groups.
+/// Elements are stored in leaves of 512, and full leaves in groups of 64. Appending to a copy duplicates at
+/// most one leaf, one group of leaf references, and the array of groups.
 struct ChunkedArray<Element: Sendable>: Sendable {
   private static var leafBits: Int { 9 }
   private static var leafSize: Int { 1 << leafBits }
@@ -11,13 +11,15 @@ struct ChunkedArray<Element: Sendable>: Sendable {
   private var groups: [[UniqueBuffer<Element>]] = []
   /// The number of leaves in `groups`.
   private var grouped = 0
-  /// The full leaves that are not in a group yet.
+  /// The full leaves that don't fill a group yet.
   private var leaves: [UniqueBuffer<Element>] = []
+  /// The leaf that's being filled.
   private var tail = UniqueBuffer<Element>(capacity: 8)
-  /// The number of elements in full leaves.
+  /// The index of the first element in `tail`.
   private var filed = 0
 
   var count: Int { filed &+ tail.count }
+  /// The size of the elements, not counting any heap storage that they reference.
   var bytes: Int { count * MemoryLayout<Element>.stride }
 
   subscript(index: Int) -> Element {
@@ -40,6 +42,7 @@ struct ChunkedArray<Element: Sendable>: Sendable {
     }
   }
 
+  /// The subscript's slow path, for elements whose leaf is in `groups`.
   @inline(never)
   private func early(_ index: Int) -> Element {
     let leaf = index >> Self.leafBits
@@ -52,6 +55,7 @@ struct ChunkedArray<Element: Sendable>: Sendable {
     tail.append(element)
   }
 
+  /// Starts or ends a batch of writes. See `UniqueBuffer.setExclusive(_:)`.
   mutating func setExclusive(_ isExclusive: Bool) { tail.setExclusive(isExclusive) }
 
   @inline(never)

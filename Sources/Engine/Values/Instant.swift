@@ -1,25 +1,30 @@
-/// A point in the simulated time: whole microseconds since the start of the run.
+/// A point in simulated time, in whole microseconds since the start of the run.
 public struct Instant: Hashable, Comparable, Sendable {
   public var microseconds: Int64
+
   @inlinable public init(microseconds: Int64) { self.microseconds = microseconds }
   public static let zero = Instant(microseconds: 0)
   @inlinable public static func < (a: Instant, b: Instant) -> Bool { a.microseconds < b.microseconds }
+
   public static func + (a: Instant, b: Duration) -> Instant {
     Instant(microseconds: a.microseconds &+ b.inMicroseconds)
   }
+
   public static func - (a: Instant, b: Duration) -> Instant {
     Instant(microseconds: a.microseconds &- b.inMicroseconds)
   }
+
   public static func - (a: Instant, b: Instant) -> Duration {
     .microseconds(a.microseconds &- b.microseconds)
   }
 }
 
 extension Duration {
-  /// The duration in whole microseconds, rounded towards zero. Up to 9 s, this needs no 128-bit division.
+  /// The duration in whole microseconds, rounded toward zero.
   public var inMicroseconds: Int64 {
-    let all = attoseconds
-    if let few = Int64(exactly: all) { return few / 1_000_000_000_000 }
-    return Int64(truncatingIfNeeded: all / 1_000_000_000_000)
+    let attoseconds = attoseconds
+    // Durations of up to 9 s fit in 64 bits, which avoids a slow 128-bit division.
+    if let narrow = Int64(exactly: attoseconds) { return narrow / 1_000_000_000_000 }
+    return Int64(truncatingIfNeeded: attoseconds / 1_000_000_000_000)
   }
 }

@@ -1,27 +1,34 @@
-/// A position in a run: an instant, and how many of its events have happened.
+/// A point in a run, precise enough to fall between two events that happen at the same instant.
 public struct Position: Hashable, Comparable, Sendable {
   public var instant: Instant
-  /// The number of events; nil stands for all events of the instant.
+  /// How many of the instant's events have already happened, or nil if all of them have.
   public var events: Int?
+
   public init(_ instant: Instant, events: Int? = nil) {
     self.instant = instant
     self.events = events
   }
+
+  /// The start of a run, before any event.
   public static let start = Position(.zero, events: 0)
+
   public static func < (a: Position, b: Position) -> Bool {
     (a.instant.microseconds, a.events ?? .max) < (b.instant.microseconds, b.events ?? .max)
   }
-  /// The position as commands write it: `4s`, `4s/2`.
+
+  /// The position in command syntax: `4s`, or `4s/2` for the point after the second event at 4 s.
   public var text: String {
     let time = (instant - .zero).text
-    return events.map { "\(time)/\($0)" } ?? time
+    guard let events else { return time }
+    return "\(time)/\(events)"
   }
 }
 
-/// Something that happens at a position in a run.
+/// A value, such as a command, paired with its position in a run.
 public struct Timed<Content: Equatable & Sendable>: Equatable, Sendable {
   public var position: Position
   public var content: Content
+
   public init(_ position: Position, _ content: Content) {
     self.position = position
     self.content = content

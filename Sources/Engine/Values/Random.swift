@@ -1,4 +1,4 @@
-/// A random number generator: xoshiro256++, seeded by SplitMix64 from a run's seed and a stream's name.
+/// A deterministic random number generator (xoshiro256++), seeded from a run's seed and a stream name.
 ///
 /// Source: Blackman & Vigna, "Scrambled Linear Pseudorandom Number Generators" (ACM TOMS 2021).
 public struct Random: RandomSource, Equatable, Sendable {
@@ -7,10 +7,15 @@ public struct Random: RandomSource, Equatable, Sendable {
   private var c: UInt64
   private var d: UInt64
 
-  public init(state: (UInt64, UInt64, UInt64, UInt64)) { (a, b, c, d) = state }
+  public init(state: (UInt64, UInt64, UInt64, UInt64)) {
+    a = state.0
+    b = state.1
+    c = state.2
+    d = state.3
+  }
 
-  /// Creates the stream with this name. Each name has its own stream, so a draw in one place never changes
-  /// the numbers of another.
+  /// Creates the named stream for a run's seed. Streams are independent, so drawing from one never changes
+  /// the numbers in another.
   public init(seed: UInt64, stream name: String) {
     var mixer = SplitMix64(seed: seed, stream: name)
     self.init(state: (mixer.next(), mixer.next(), mixer.next(), mixer.next()))
@@ -30,26 +35,31 @@ public struct Random: RandomSource, Equatable, Sendable {
   }
 }
 
-/// A small random number generator. It seeds the streams, and draws the few numbers that a message needs.
+/// A random number generator with only 64 bits of state. It seeds `Random` and supplies the few numbers that
+/// each message needs.
 ///
 /// Source: Steele, Lea & Flood, "Fast Splittable Pseudorandom Number Generators" (OOPSLA 2014).
 public struct SplitMix64: RandomSource, Equatable, Sendable {
+  /// The state's increment: 2^64 divided by the golden ratio.
   static var step: UInt64 { 0x9e37_79b9_7f4a_7c15 }
   private var state: UInt64
+
   public init(state: UInt64) { self.state = state }
-  /// Creates the stream with this name for the seed of a run.
+
+  /// Creates the named stream for a run's seed. The name is hashed with FNV-1a.
   init(seed: UInt64, stream name: String) {
     var hash: UInt64 = 0xcbf2_9ce4_8422_2325
     for byte in name.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
     var mixer = SplitMix64(state: seed)
     self.init(state: mixer.next() ^ hash)
   }
+
   public mutating func next() -> UInt64 {
     state &+= Self.step
     return Self.mix(state)
   }
-  /// Mixes the bits of a word. Each bit of the input affects all of the output, and no two words give the
-  /// same output.
+
+  /// Scrambles a word. This is a bijection in which every input bit affects every output bit.
   static func mix(_ word: UInt64) -> UInt64 {
     var mixed = word
     mixed = (mixed ^ (mixed >> 30)) &* 0xbf58_476d_1ce4_e5b9
@@ -58,25 +68,33 @@ public struct SplitMix64: RandomSource, Equatable, Sendable {
   }
 }
 
-/// A source of random bits. The sampling functions are our own, because those of the standard library may
-/// change between releases.
+/// A source of random bits.
+///
+/// We don't use `RandomNumberGenerator`, because the standard library's sampling algorithms may change
+/// between Swift releases, and a seed must always produce the same run.
 public protocol RandomSource {
+  /// Returns 64 random bits.
   mutating func next() -> UInt64
 }
 
 extension RandomSource {
-  /// A random integer from 0 up to, but not including, `bound`. It is computed by multiplication, so its bias
-  /// is below bound / 2^64.
+  /// Returns a random integer in `0..<bound`.
+  ///
+  /// It multiplies instead of using rejection sampling, which leaves a bias of less than `bound / 2^64`.
   public mutating func below(_ bound: Int64) -> Int64 {
     Int64(bitPattern: next().multipliedFullWidth(by: UInt64(bitPattern: bound)).high)
   }
-  /// A random number of microseconds from `low` to `high`, including both.
+
+  /// Returns a uniform random number of microseconds in `low...high`.
   public mutating func microseconds(_ low: Int64, through high: Int64) -> Int64 {
     low + below(high - low + 1)
   }
+
+  /// Returns a uniform random duration in the range, in whole microseconds.
   public mutating func duration(_ range: ClosedRange<Duration>) -> Duration {
     .microseconds(microseconds(range.lowerBound.inMicroseconds, through: range.upperBound.inMicroseconds))
   }
-  /// Returns true with a probability of `ppm` in a million.
+
+  /// Returns true with a probability of `ppm` parts per million.
   public mutating func chance(ppm: Int) -> Bool { below(1_000_000) < Int64(ppm) }
 }

@@ -90,7 +90,7 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   /// The elements are moved out and back, because retaining and releasing copies of the nodes took two thirds
   /// of the time spent checking invariants.
   ///
-  /// - Precondition: `isSelected` gives the same answers before and after `body`.
+  /// - Precondition: `isSelected` returns the same results before and after `body`.
   @inline(__always)
   mutating func withElements(at isSelected: (Int) -> Bool, _ body: ([Element]) -> Void) {
     prepareToWrite()
@@ -104,7 +104,7 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
     precondition(selected.isEmpty, "the selection changed")
   }
 
-  /// Begins or ends a batch of writes that don't check for sharing.
+  /// Starts or ends a batch of writes that don't check for sharing.
   @inline(__always)
   mutating func setExclusive(_ isExclusive: Bool) {
     if self.isExclusive { checkNotCopied() } else { makeUnique() }
