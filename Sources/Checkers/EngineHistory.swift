@@ -1,56 +1,63 @@
 import Engine
 
-/// Converts the operations of a simulated run into a history for the checkers.
 extension History {
-  /// Makes a history of the reads and writes of a run. A process has one open operation at a time, so a
-  /// client with overlapping operations becomes several processes.
+  /// Creates a history from the reads and writes of a simulated run.
+  ///
+  /// A process can have only one pending operation, so a client with overlapping operations is split into
+  /// several processes.
   package init(_ operations: [Operation], roster: Roster) {
     self.init()
     var lanes: [Lane] = []
     for operation in operations {
       var call = Call(operation)
-      let place = lanes.firstIndex { $0.client == operation.client && $0.isFree(at: call.invoked) }
-      call.process = place ?? lanes.count
-      if place == nil {
-        let sameClient = lanes.count { $0.client == operation.client }
+      let freeLane = lanes.firstIndex { $0.client == operation.client && $0.isFree(at: call.invoked) }
+      call.process = freeLane ?? lanes.count
+      if freeLane == nil {
+        let clientLaneCount = lanes.count { $0.client == operation.client }
         lanes.append(Lane(client: operation.client))
-        processes.append(roster.name(operation.client) + (sameClient > 0 ? " (\(sameClient + 1))" : ""))
+        processes.append(
+          roster.name(operation.client) + (clientLaneCount > 0 ? " (\(clientLaneCount + 1))" : ""))
       }
       lanes[call.process].busyUntil = operation.ended.map { 2 * $0 + 1 } ?? .max
       calls.append(call)
     }
   }
 
-  /// Makes the history of a whole run for a file. The initial values of the keys become writes of the
-  /// process `start`.
+  /// Creates the history of an entire run for export. Initial values appear as writes by a process named
+  /// `start`.
   package init(of world: any World) {
     let operations = world.history.filter { $0.effect != .none }
     self.init(operations, roster: world.roster)
     guard world.schema.keepsOnlyLastWrite else { return }
     var keys: [String] = []
     for operation in operations {
-      if let key = operation.key, !keys.contains(key), world.initial(of: key) != .none { keys.append(key) }
+      if let key = operation.key, !keys.contains(key), world.initial(of: key) != .none {
+        keys.append(key)
+      }
     }
-    let first = keys.enumerated().map { index, key in
+    let initialWrites = keys.enumerated().map { index, key in
       Call(
         process: processes.count, "write", key: .text(key), input: world.initial(of: key),
         invoked: 2 * (index - keys.count), returned: 2 * (index - keys.count) + 1)
     }
-    if !first.isEmpty { processes.append("start") }
-    calls = first + calls
+    if !initialWrites.isEmpty { processes.append("start") }
+    calls = initialWrites + calls
   }
 
-  /// A process of the history: operations of one client that do not overlap.
+  /// One process in the history: a sequence of non-overlapping operations by the same client.
   private struct Lane {
     let client: NodeID
     var busyUntil = -1
-    func isFree(at place: Int) -> Bool { busyUntil < place }
+
+    func isFree(at position: Int) -> Bool { busyUntil < position }
   }
 }
 
 extension Call {
-  /// Converts an operation of a run. The caller sets `process`. An operation without an answer, or with the
-  /// answer `unknown`, may take effect at any later time.
+  /// Converts an operation from a simulated run. The caller must set `process`.
+  ///
+  /// Trace index `i` maps to position `2i` for an invocation and `2i + 1` for a response, so operations that
+  /// meet at the same index overlap. An operation whose outcome is unknown may take effect at any later time.
   package init(_ operation: Operation) {
     let isRead = operation.effect == .read
     let outcome: Outcome =
@@ -69,69 +76,76 @@ extension Call {
   }
 }
 
-/// A view of the operations of a run. It does not copy the list.
+/// A collection that reads a run's operations directly from the world, without copying them.
 package struct OperationList: RandomAccessCollection {
   private let world: any World
+
   package init(_ world: any World) { self.world = world }
   package var startIndex: Int { 0 }
   package var endIndex: Int { world.operationCount }
   package subscript(number: Int) -> Operation { world.operation(number) }
 }
 
-/// Checks linearizability on one key while the run goes on. A copy is a snapshot.
+/// Checks one key for linearizability incrementally, as a run progresses. Copy the value to take a snapshot.
 package struct OnlineChecker: Equatable, Sendable {
   package let key: String
   private var frontier: Frontier<Register>
-  /// The number of operations that were read so far, and the numbers of those that were still pending.
+
+  /// The number of operations processed so far.
   private var seen = 0
+
+  /// The numbers of the processed operations that were still pending at the last update.
   private var open: [Int] = []
 
-  /// - Parameter initial: the value of the key before the first write. A log ignores it.
+  /// - Parameter initial: The key's value before the first write. Ignored for a log.
   package init(key: String, keepsOnlyLastWrite: Bool, initial: Value) {
     self.key = key
     frontier = Frontier(Register(keepsOnlyLastWrite ? .register : .log, initial: initial))
   }
-  /// Takes `keepsOnlyLastWrite` and `initial` from the world.
+
+  /// Creates a checker that takes the key's semantics and initial value from `world`.
   package init(key: String, of world: any World) {
     self.init(key: key, keepsOnlyLastWrite: world.schema.keepsOnlyLastWrite, initial: world.initial(of: key))
   }
 
-  /// The verdict on the operations that `follow` has read so far.
+  /// The verdict for the operations processed so far.
   package var verdict: Verdict { frontier.verdict }
 
-  /// Reads what is new since the last call. `operations` must have all operations of that call, in
-  /// the same order.
+  /// Processes the invocations and responses since the last update.
   ///
-  /// - Parameter end: the number of trace records up to which it reads. What happened later is not yet known.
+  /// - Parameters:
+  ///   - operations: All operations so far. This must extend the collection passed to the previous update.
+  ///   - end: The trace index to stop at. Events at or after it are treated as not having happened yet.
   package mutating func follow(
     _ operations: some RandomAccessCollection<Operation>, upTo end: Int = .max
   ) {
     guard verdict == .ok else { return }
-    var ends: [(place: Int, isReturn: Bool, number: Int)] = []
-    var stillOpen: [Int] = []
-    func addEnd(_ operation: Operation) {
-      if operation.status == .pending || operation.ended.map({ $0 >= end }) ?? false {
-        stillOpen.append(operation.number)
+    var events: [(position: Int, isResponse: Bool, number: Int)] = []
+    var stillPending: [Int] = []
+    func addResponse(_ operation: Operation) {
+      let finishesLater = if let endIndex = operation.ended { endIndex >= end } else { false }
+      if operation.status == .pending || finishesLater {
+        stillPending.append(operation.number)
       } else {
-        ends.append((operation.ended ?? .max, true, operation.number))
+        events.append((operation.ended ?? .max, true, operation.number))
       }
     }
-    let first = operations.startIndex
-    for number in open { addEnd(operations[operations.index(first, offsetBy: number)]) }
+    let start = operations.startIndex
+    for number in open { addResponse(operations[operations.index(start, offsetBy: number)]) }
     for operation in operations.dropFirst(seen) {
       guard operation.begun < end else { break }
       seen += 1
       guard operation.key == key, operation.effect != .none else { continue }
-      ends.append((operation.begun, false, operation.number))
-      addEnd(operation)
+      events.append((operation.begun, false, operation.number))
+      addResponse(operation)
     }
-    open = stillOpen
-    let ordered = ends.sorted { a, b in
-      (a.place, a.isReturn ? 1 : 0, a.number) < (b.place, b.isReturn ? 1 : 0, b.number)
+    open = stillPending
+    events.sort { a, b in
+      (a.position, a.isResponse ? 1 : 0, a.number) < (b.position, b.isResponse ? 1 : 0, b.number)
     }
-    for end in ordered {
-      let operation = operations[operations.index(first, offsetBy: end.number)]
-      if end.isReturn { close(operation) } else { begin(operation) }
+    for event in events {
+      let operation = operations[operations.index(start, offsetBy: event.number)]
+      if event.isResponse { close(operation) } else { begin(operation) }
     }
   }
 
@@ -152,15 +166,18 @@ package struct OnlineChecker: Equatable, Sendable {
 }
 
 extension Linearizability {
-  /// Checks the operations of a run for linearizability, on one key or on all keys.
+  /// Checks a run's operations for linearizability, on `key` or, if it's nil, on every key.
   ///
-  /// - Returns: the history that was checked, and the report, whose indices refer to that history.
+  /// - Returns: The history that was checked and the report, whose indices refer to that history. The verdict
+  ///   is `unknown` if the model doesn't support one of the operations.
   package static func check(
     _ operations: [Operation], of world: any World, key: String? = nil, within bounds: Bounds = Bounds()
   ) -> (History, Report) {
     let keepsOnlyLastWrite = world.schema.keepsOnlyLastWrite
-    let about = operations.filter { $0.effect != .none && $0.key != nil && (key == nil || $0.key == key) }
-    let history = History(about, roster: world.roster)
+    let relevantOperations = operations.filter {
+      $0.effect != .none && $0.key != nil && (key == nil || $0.key == key)
+    }
+    let history = History(relevantOperations, roster: world.roster)
     let initial: (Value?) -> Value = { key in
       guard case .text(let name)? = key else { return .none }
       return world.initial(of: name)
@@ -168,6 +185,8 @@ extension Linearizability {
     do {
       let model: ModelName = keepsOnlyLastWrite ? .register : .log
       return (history, try check(history, model: model, within: bounds, initial: initial))
-    } catch { return (history, Report(.unknown, obstacle: error.description)) }
+    } catch {
+      return (history, Report(.unknown, obstacle: error.description))
+    }
   }
 }

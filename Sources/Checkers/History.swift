@@ -1,13 +1,14 @@
 import Engine
 
-/// The operations that clients invoked on a system, with their results. A checker knows nothing else.
+/// The operations that clients invoked on a system, along with their results. This is all a checker sees.
 ///
-/// Source: Herlihy & Wing, Linearizability: A Correctness Condition for Concurrent Objects, TOPLAS
-/// 1990, section 2.
+/// Source: Herlihy & Wing, Linearizability: A Correctness Condition for Concurrent Objects, TOPLAS 1990,
+/// section 2.
 package struct History: Equatable, Sendable {
-  /// The operations in the order of their invocations.
+  /// The operations, in invocation order.
   package var calls: [Call]
-  /// The names of the processes, such as `c1` or `process 3`. `Call.process` is an index of this array.
+
+  /// Process names, such as `c1` or `process 3`, indexed by `Call.process`.
   package var processes: [String]
 
   package init(_ calls: [Call] = [], processes: [String] = []) {
@@ -16,40 +17,53 @@ package struct History: Equatable, Sendable {
   }
 }
 
-/// One operation of a client: its invocation and its result.
+/// A single client operation, from invocation to result.
 package struct Call: Equatable, Sendable {
+  /// How an operation ended.
   package enum Outcome: String, Hashable, Sendable {
     case ok
-    /// The operation certainly did not take effect.
+
+    /// The operation definitely didn't take effect.
     case fail
-    /// The result is unknown. The operation may have taken effect, or may take effect later. Jepsen calls
-    /// this `info`.
+
+    /// The operation may have taken effect, may do so later, or may never. Jepsen calls this `info`.
     case unknown = "info"
   }
-  /// The process that invoked the operation, as an index of `History.processes`. A process has at most one
-  /// open operation at a time.
+
+  /// The invoking process, as an index into `History.processes`. A process has at most one pending operation.
   package var process: Int
-  /// The name of the operation: `read`, `write`, `cas`, `append`, `enqueue`, `txn`.
+
+  /// The operation's name, such as `read`, `write`, `cas`, `append`, `enqueue` or `txn`.
   package var function: String
-  /// The object that the operation is about; nil when the history has only one object.
+
+  /// The object being operated on, or nil if the history has only one.
   package var key: Value?
-  /// The argument: the value of a write, or `[old new]` of a cas. A read has `.none`.
+
+  /// The argument, such as the value of a write or `[old new]` for a cas. It's `.none` for a read.
   package var input: Value
-  /// The returned value. `.none` means that the operation returned nothing, or that it returned nil.
+
+  /// The return value, or `.none` if the operation returned nil or nothing at all.
   package var output: Value
+
   package var outcome: Outcome
-  /// The positions of the invocation and the completion in the order of all these events. Two operations
-  /// overlap when one completes at the position where the other begins. `returned` is nil for an operation
-  /// that never completed; it may take effect at any later time.
+
+  /// The invocation's position in the real-time order of all invocations and responses. If one operation
+  /// returns at the same position where another is invoked, they overlap.
   package var invoked: Int
+
+  /// The response's position, or nil if the operation never completed and may take effect at any later time.
   package var returned: Int?
-  /// The times of the invocation and the completion in nanoseconds since the start, if the history has them.
+
+  /// The time of the invocation in nanoseconds since the history started, if recorded.
   package var invokedTime: Int64?
+
+  /// The time of the response in nanoseconds since the history started, if recorded.
   package var returnedTime: Int64?
-  /// The line of the invocation in its file.
+
+  /// The invocation's line number, if the history came from a file.
   package var line: Int?
-  /// Whether the file says that the operation succeeded but not what it read or wrote. Its outcome is then
-  /// `unknown`.
+
+  /// Whether the file reports success but omits the value read or written. If so, `outcome` is `unknown`.
   package var lacksValue = false
 
   package init(
@@ -69,34 +83,37 @@ package struct Call: Equatable, Sendable {
 }
 
 extension Call {
-  /// Operations that do nothing without an argument.
+  /// The names of the operations that are meaningless without an argument.
   package static let needArgument = ["write", "put", "append", "enqueue", "add", "remove", "cas", "txn"]
 
-  /// Whether nobody knows what the operation did, because its argument would have come with its answer.
+  /// Whether the argument is missing because it would have been recorded with a response that never came.
   package var hasUnknownArgument: Bool {
     outcome == .unknown && input == .none && Self.needArgument.contains(function)
   }
 
-  /// Whether this operation completed before the other one was invoked. Every valid order then has it first.
-  package func precedes(_ other: Call) -> Bool { returned.map { $0 < other.invoked } ?? false }
+  /// Returns whether this operation completed before `other` was invoked, so it must be linearized first.
+  package func precedes(_ other: Call) -> Bool {
+    guard let returned else { return false }
+    return returned < other.invoked
+  }
 
-  /// The operation as text without its process: `write x 2`, `read x -> 1`, `cas x [1 2] failed`.
+  /// A short description without the process, such as `write x 2`, `read x -> 1` or `cas x [1 2] failed`.
   package var words: String {
-    var words = [function]
-    if let key { words.append(key.inHistory) }
-    if input != .none { words.append(input.inHistory) }
+    var parts = [function]
+    if let key { parts.append(key.inHistory) }
+    if input != .none { parts.append(input.inHistory) }
     switch outcome {
-    case .ok: if output != .none || input == .none { words += ["->", output.inHistory] }
-    case .fail: words.append("failed")
+    case .ok: if output != .none || input == .none { parts += ["->", output.inHistory] }
+    case .fail: parts.append("failed")
     case .unknown: break
     }
-    return words.joined(separator: " ")
+    return parts.joined(separator: " ")
   }
 }
 
 extension Value {
-  /// The value as text for people. Nothing is `nil`, an empty text or one with spaces has quotes, and a long
-  /// value is shortened in the middle.
+  /// The value formatted for a report. `.none` appears as `nil`, strings are quoted if they're empty or
+  /// contain spaces, and long values are truncated in the middle.
   package var inHistory: String {
     switch self {
     case .none: "nil"
@@ -105,14 +122,16 @@ extension Value {
     default: Self.shortened(description)
     }
   }
+
+  /// Truncates `text` in the middle if it's longer than 48 characters.
   static func shortened(_ text: String) -> String {
     text.count <= 48 ? text : "\(text.prefix(22))...\(text.suffix(22))"
   }
 }
 
 extension History {
-  /// The operation as text with its process, such as `write x 2 by c1`.
-  package func words(of call: Int) -> String {
-    "\(calls[call].words) by \(processes[calls[call].process])"
+  /// Describes the call at the given index along with its process, as in `write x 2 by c1`.
+  package func words(of index: Int) -> String {
+    "\(calls[index].words) by \(processes[calls[index].process])"
   }
 }

@@ -1,18 +1,21 @@
-/// Gives distinct elements the numbers 0, 1, 2, ... in the order in which they first appear.
+/// Assigns consecutive numbers, starting at 0, to distinct elements in order of first appearance.
 ///
-/// It's inlinable so that `HistoryAnalysis` can specialize it.
+/// The type is inlinable so that `HistoryAnalysis` can specialize it.
 @frozen public struct Interner<Element: Hashable> {
   @usableFromInline var all: [Element] = []
   @usableFromInline var numbers: [Element: Int] = [:]
 
-  @inlinable public init(_ elements: [Element] = []) { for element in elements { number(of: element) } }
+  @inlinable public init(_ elements: [Element] = []) {
+    for element in elements { number(of: element) }
+  }
 
-  /// The elements in the order of their numbers.
+  /// The distinct elements, indexed by their numbers.
   @inlinable public var elements: [Element] { all }
 
-  /// The number of an element; nil when it has none yet.
+  /// Returns the element's number, or nil if it hasn't been interned.
   @inlinable public func find(_ element: Element) -> Int? { numbers[element] }
 
+  /// Returns the element's number, interning it first if necessary.
   @inlinable @discardableResult
   public mutating func number(of element: Element) -> Int {
     if let number = numbers[element] { return number }
@@ -21,7 +24,7 @@
     return all.count - 1
   }
 
-  /// Numbers the element. Returns whether it is new.
+  /// Interns the element and returns whether it was new.
   @inlinable public mutating func insert(_ element: Element) -> Bool {
     let count = all.count
     return number(of: element) == count

@@ -4,27 +4,34 @@ import Engine
 package enum Verdict: String, Hashable, Sendable {
   case ok
   case notOk = "not ok"
-  /// The checker could not decide: it reached a bound, or the history shows too little.
+
+  /// The checker couldn't decide, because it hit a bound or the history has too little information.
   case unknown
 }
 
-/// A verdict with its reasons. It is plain data, so the screen, the lessons and the command line can each
+/// A verdict and the evidence for it. This is plain data, so the UI, lessons and command line can each
 /// present it in their own way.
 package struct Report: Equatable, Sendable {
   package var verdict: Verdict
-  /// The violations, then the anomalies that the checked level allows. Only violations make the
+
+  /// The violations, followed by any anomalies that the checked level allows. Only violations make the
   /// verdict `notOk`.
   package var findings: [Finding]
-  /// One sentence that says why the verdict is `unknown`; nil for other verdicts.
+
+  /// A sentence explaining why the verdict is `unknown`, or nil for any other verdict.
   package var obstacle: String?
-  /// The number of steps that the search took, counted as in `Bounds.steps`.
+
+  /// The number of search steps taken, in the same units as `Bounds.steps`.
   package var steps: Int
-  /// What the checker counted, such as the lost elements of a set, in the order in which to show it.
+
+  /// Statistics gathered by the checker, in display order.
   package var counts: [Count] = []
 
+  /// A named statistic, such as the number of elements that a set lost.
   package struct Count: Equatable, Sendable {
     package let name: String
     package let value: Int
+
     package init(_ name: String, _ value: Int) {
       self.name = name
       self.value = value
@@ -39,75 +46,97 @@ package struct Report: Equatable, Sendable {
   }
 }
 
-/// A violation, or an anomaly that is reported although the checked level allows it.
+/// A violation, or an anomaly that's worth reporting even though the checked level allows it.
 package struct Finding: Equatable, Sendable {
-  /// The usual name of the violation: `not linearizable`, `G1c`, `monotonic reads`.
+  /// The standard name of the anomaly, such as `not linearizable`, `G1c` or `monotonic reads`.
   package var name: String
+
   package var key: Value?
-  /// The operations that show it, as indices of `History.calls`, in the order in which `sentence` names them.
+
+  /// The operations involved, as indices into `History.calls`, in the order `explanation` mentions them.
   package var calls: [Int]
-  /// An explanation for learners, in one sentence.
+
+  /// A one-sentence explanation for the learner.
   package var sentence: String
-  /// The proof that the operations have no valid order, if the checker found one.
+
+  /// Where the search for a valid order got stuck, if the checker has that information.
   package var linearization: StuckLinearization?
-  /// The dependency cycle, if there is one. Each edge begins where the previous one ends.
+
+  /// The dependency cycle, or empty if there is none. Each edge starts where the previous one ends.
   package var cycle: [Dependency]
-  /// Whether the checked level allows it, so that it does not affect the verdict.
+
+  /// Whether the checked level allows this anomaly, in which case it doesn't affect the verdict.
   package var isAllowed = false
 
   package init(
-    _ name: String, key: Value? = nil, calls: [Int], _ sentence: String,
+    _ name: String, key: Value? = nil, calls: [Int], _ explanation: String,
     linearization: StuckLinearization? = nil,
     cycle: [Dependency] = []
   ) {
     self.name = name
     self.key = key
     self.calls = calls
-    self.sentence = sentence
+    self.sentence = explanation
     self.linearization = linearization
     self.cycle = cycle
   }
 }
 
-/// The longest valid order that a search found, and the operation that cannot follow it.
+/// The longest valid order that a search found, and the operation that can't come next.
 package struct StuckLinearization: Equatable, Sendable {
-  /// The operations of that order as indices of `History.calls`, each with the state after it as text.
+  /// The operations that were linearized successfully.
   package var order: [Step]
-  /// The operation that fits into no valid order: the first one whose result makes the history impossible.
+
+  /// The first operation whose result rules out every order, as an index into `History.calls`.
   package var stuck: Int
 
+  /// An operation, as an index into `History.calls`, and a description of the state it leaves behind.
   package struct Step: Hashable, Sendable {
     package var call: Int
     package var state: String
+
     package init(call: Int, state: String) {
       self.call = call
       self.state = state
     }
   }
+
   package init(order: [Step], stuck: Int) {
     self.order = order
     self.stuck = stuck
   }
 }
 
-/// A dependency between two operations: `from` comes before `to` in every valid order.
+/// An edge in a dependency graph: operation `from` must precede operation `to` in every valid order.
 package struct Dependency: Equatable, Sendable {
+  /// Why one operation must precede another.
   package enum Kind: String, Hashable, Sendable {
-    /// `ww`: `to` overwrote what `from` wrote. `wr`: `to` read what `from` wrote. `rw`: `to` overwrote
-    /// what `from` read.
-    case ww, wr, rw
-    /// `process`: the same process invoked both, `from` first. `realtime`: `from` had ended
-    /// before `to` began.
-    case process, realtime
-    /// A session guarantee requires that `from` is the older write, because a read returned the
-    /// value of `to`.
+    /// `to` overwrote a value that `from` wrote.
+    case ww
+
+    /// `to` read a value that `from` wrote.
+    case wr
+
+    /// `to` overwrote a value that `from` read.
+    case rw
+
+    /// The same process invoked `from` and then `to`.
+    case process
+
+    /// `from` completed before `to` was invoked.
+    case realtime
+
+    /// A read returned the value of `to`, so a session guarantee requires `from` to be the older write.
     case session
   }
+
   package var from: Int
   package var to: Int
   package var kind: Kind
-  /// The reason as a clause: `T2 read the list before T1's append`.
+
+  /// A clause that justifies the edge, such as `T2 read the list before T1's append`.
   package var reason: String
+
   package init(from: Int, to: Int, _ kind: Kind, _ reason: String) {
     self.from = from
     self.to = to
@@ -116,15 +145,15 @@ package struct Dependency: Equatable, Sendable {
   }
 }
 
-/// The limits of a check. When it reaches one, the verdict is `unknown`.
+/// Resource limits for a check. Reaching any of them makes the verdict `unknown`.
 package struct Bounds: Sendable {
-  /// The maximum number of steps of a search. A linearizability check takes one step for each state
-  /// transition that it tries.
+  /// The maximum number of search steps. A linearizability check counts each state transition it tries.
   package var steps: Int
-  /// The maximum memory of a search, in bytes.
+
+  /// The maximum amount of memory a search may use, in bytes.
   package var memory: Int
-  /// Returns whether the time limit has passed. The search calls it now and then, because this module
-  /// reads no clock.
+
+  /// Returns whether the time limit has passed. This module has no clock, so searches poll this closure.
   package var isTimeOver: @Sendable () -> Bool
 
   package init(
@@ -136,6 +165,7 @@ package struct Bounds: Sendable {
   }
 }
 
-/// Makes the reports of the parts `0..<count` of a check, and returns them in this order. They do not depend
-/// on each other, so a caller that has threads can make them side by side. This module has none.
+/// Calls `report` for each index in `0..<count` and returns the results in index order.
+///
+/// The calls are independent. This module is single-threaded, but a caller can supply a parallel runner.
 package typealias PartRunner = (_ count: Int, _ report: @Sendable (Int) -> Report) -> [Report]

@@ -4,80 +4,85 @@ import Testing
 
 @testable import Checkers
 
-/// The definition itself: some order of all calls that ended and any of those that did not keeps the order of
-/// time and is one that the object could have served.
+/// Checks linearizability straight from the definition: some order of all completed calls, plus any of the
+/// incomplete ones, respects real time and is legal for the model.
 private func hasOrder<M: Model>(_ history: History, _ model: M) throws -> Bool {
-  let calls = try history.calls.compactMap { call in try model.action(of: call).map { (call, $0) } }
-  func extend(_ used: [Int], _ state: Value) -> Bool {
-    let isComplete = calls.indices.allSatisfy { used.contains($0) || calls[$0].0.returned == nil }
+  let calls = try history.calls.compactMap { call in
+    try model.action(of: call).map { (call: call, action: $0) }
+  }
+  func extend(_ order: [Int], _ state: Value) -> Bool {
+    let isComplete = calls.indices.allSatisfy { order.contains($0) || calls[$0].call.returned == nil }
     if isComplete { return true }
     return calls.indices.contains { next in
-      guard !used.contains(next) else { return false }
-      let isNext = calls.indices.allSatisfy { other in
-        used.contains(other) || !calls[other].0.precedes(calls[next].0)
+      guard !order.contains(next) else { return false }
+      let canGoNext = calls.indices.allSatisfy { other in
+        order.contains(other) || !calls[other].call.precedes(calls[next].call)
       }
-      guard isNext, let after = model.step(state, calls[next].1) else { return false }
-      return extend(used + [next], after)
+      guard canGoNext, let newState = model.step(state, calls[next].action) else { return false }
+      return extend(order + [next], newState)
     }
   }
   return extend([], model.initial)
 }
 
-/// The same, event by event.
+/// Checks linearizability by feeding the history to a `Frontier`, one event at a time.
 private func follows<M: Model>(_ history: History, _ model: M) throws -> Verdict {
   var frontier = Frontier(model)
-  var ends: [(place: Int, isReturn: Bool, call: Int)] = []
+  var events: [(position: Int, isResponse: Bool, call: Int)] = []
   for (index, call) in history.calls.enumerated() {
-    ends.append((call.invoked, false, index))
-    if let returned = call.returned { ends.append((returned, true, index)) }
+    events.append((call.invoked, false, index))
+    if let returned = call.returned { events.append((returned, true, index)) }
   }
-  for end in ends.sorted(by: { ($0.place, $0.isReturn ? 1 : 0) < ($1.place, $1.isReturn ? 1 : 0) }) {
-    let call = history.calls[end.call]
-    var open = call
-    open.outcome = .unknown
-    open.output = .none
-    open.returned = nil
-    if !end.isReturn {
-      let action = try model.action(of: open)
-      frontier.begin(end.call, action, isKnown: try model.action(of: call) == action)
+  for event in events.sorted(by: {
+    ($0.position, $0.isResponse ? 1 : 0) < ($1.position, $1.isResponse ? 1 : 0)
+  }) {
+    let call = history.calls[event.call]
+    var pendingCall = call
+    pendingCall.outcome = .unknown
+    pendingCall.output = .none
+    pendingCall.returned = nil
+    if !event.isResponse {
+      let action = try model.action(of: pendingCall)
+      frontier.begin(event.call, action, isKnown: try model.action(of: call) == action)
     } else if call.outcome == .fail, try model.action(of: call) == nil {
-      frontier.fail(end.call)
+      frontier.fail(event.call)
     } else {
-      frontier.end(end.call, try model.action(of: call))
+      frontier.end(event.call, try model.action(of: call))
     }
   }
   return frontier.verdict
 }
 
-/// All histories of up to three operations are compared, and a sample of the larger ones; or all.
+/// The sampling stride for each history size. Sizes above three are exhaustive only in a sweep.
 private let strides = isSweep ? [1, 1, 1, 1, 1] : [1, 1, 1, 47, 1_999]
 
+/// Checks that the offline and online checkers agree with the definition on small histories.
 private func compare<M: Model>(_ name: ModelName, _ model: M) throws {
-  var compared = 0
-  var impossible = 0
+  var historyCount = 0
+  var violationCount = 0
   func compare(_ history: History) throws {
-    compared += 1
-    let truth = try hasOrder(history, model) ? Verdict.ok : .notOk
+    historyCount += 1
+    let expectedVerdict = try hasOrder(history, model) ? Verdict.ok : .notOk
     let report = try Linearizability.check(history, model: name)
-    if truth == .notOk { impossible += 1 }
-    if report.verdict != truth {
-      Issue.record("\(name.rawValue): \(report.verdict), by definition \(truth): \(history)")
+    if expectedVerdict == .notOk { violationCount += 1 }
+    if report.verdict != expectedVerdict {
+      Issue.record("\(name.rawValue): \(report.verdict), by definition \(expectedVerdict): \(history)")
     }
-    let followed = try follows(history, model)
-    if followed != truth {
-      Issue.record("\(name.rawValue), followed: \(followed), by definition \(truth): \(history)")
+    let onlineVerdict = try follows(history, model)
+    if onlineVerdict != expectedVerdict {
+      Issue.record("\(name.rawValue), online: \(onlineVerdict), by definition \(expectedVerdict): \(history)")
     }
-    if truth == .notOk { checkLinearization(report, history, model) }
+    if expectedVerdict == .notOk { checkLinearization(report, history, model) }
   }
   for size in 1...5 {
-    let all = SmallHistories(actions: SmallHistories.actions(of: name), size: size)
-    try all.forEach(stride: strides[size - 1], compare)
+    let histories = SmallHistories(actions: SmallHistories.actions(of: name), size: size)
+    try histories.forEach(stride: strides[size - 1], compare)
   }
   for seed in UInt64(0)..<(isSweep ? 5_000 : 150) { try compare(historyWithTimeouts(name, seed: seed)) }
-  #expect(impossible > compared / 20 && impossible < compared)
+  #expect(violationCount > historyCount / 20 && violationCount < historyCount)
 }
 
-/// Seven overlapping operations, of which about half never complete. The search skips most orders of those.
+/// Generates seven overlapping operations, about half of which time out, to exercise the search's pruning.
 private func historyWithTimeouts(_ model: ModelName, seed: UInt64) -> History {
   var random = Random(seed: seed, stream: "timeouts")
   let actions = SmallHistories.actions(of: model)
@@ -96,30 +101,30 @@ private func historyWithTimeouts(_ model: ModelName, seed: UInt64) -> History {
   return History(calls, processes: calls.indices.map { "c\($0)" })
 }
 
-/// The order of a linearization is one that the object could have served, and nothing more can follow it.
+/// Checks that the reported partial order is legal for the model and gets as far as the stuck operation.
 private func checkLinearization<M: Model>(_ report: Report, _ history: History, _ model: M) {
   guard let finding = report.findings.first, let linearization = finding.linearization else {
-    Issue.record("no reason is given: \(history)")
+    Issue.record("the report has no linearization: \(history)")
     return
   }
   var state = model.initial
   for step in linearization.order {
     let action = (try? model.action(of: history.calls[step.call])) ?? nil
-    guard let action, let after = model.step(state, action) else {
-      Issue.record("\(history.words(of: step.call)) cannot stand in the order: \(history)")
+    guard let action, let newState = model.step(state, action) else {
+      Issue.record("\(history.words(of: step.call)) is illegal at its position in the order: \(history)")
       return
     }
-    state = after
+    state = newState
     #expect(model.words(state) == step.state)
   }
-  let before = history.calls.filter { $0.precedes(history.calls[linearization.stuck]) }
-  #expect(before.count <= linearization.order.count + history.calls.count { $0.outcome == .fail })
+  let predecessors = history.calls.filter { $0.precedes(history.calls[linearization.stuck]) }
+  #expect(predecessors.count <= linearization.order.count + history.calls.count { $0.outcome == .fail })
   #expect(finding.calls.last == linearization.stuck)
 }
 
 @Suite struct BruteForceTests {
   @Test(.long, arguments: ModelName.allCases)
-  func searchAndFrontierAgreeWithTheDefinitionOnAllSmallHistories(name: ModelName) throws {
+  func `the search and the frontier agree with the definition on small histories`(name: ModelName) throws {
     switch name {
     case .register, .casRegister, .etcdRegister, .log: try compare(name, Register(name))
     case .kvAppend: try compare(name, KVAppend())

@@ -3,73 +3,74 @@ import Checkers
 import Engine
 import Testing
 
-/// A verdict comes from the cheapest proof that there is.
+/// The checker reaches its verdict by the cheapest means available.
 @Suite struct CheapestProofTests {
-  /// Forty additions without an answer, and a read that no sum of them gives: 2⁴⁰ sums to try.
+  /// Forty timed-out additions and a read that matches no subset of them, leaving 2⁴⁰ sums to try.
   private static let endless: [Call] =
     (0..<40).map { index in
       Call(
         process: index, "add", key: .text("endless"), input: .int(1 << (index + 1)), outcome: .unknown,
         invoked: index, returned: nil)
     } + [Call(process: 40, "read", key: .text("endless"), output: .int(1), invoked: 40, returned: 41)]
+
   private static func history(_ calls: [Call]) -> History {
     History(calls, processes: (0...50).map { "c\($0)" })
   }
 
-  @Test func `one key without an order is the verdict, whatever the others would take`() throws {
-    let lost = [
+  @Test func `a violation on one key ends the check without waiting for harder keys`() throws {
+    let lostUpdate = [
       Call(process: 41, "add", key: .text("lost"), input: .int(1), invoked: 42, returned: 43),
       Call(process: 42, "read", key: .text("lost"), output: .int(0), invoked: 44, returned: 45),
     ]
-    let report = try Linearizability.check(Self.history(Self.endless + lost), model: .counter)
+    let report = try Linearizability.check(Self.history(Self.endless + lostUpdate), model: .counter)
     #expect(report.verdict == .notOk && report.findings.map(\.key) == [.text("lost")])
     #expect(report.steps < 100_000)
   }
 
-  @Test func `the keys may be checked in any order, and the report is the same`() throws {
+  @Test func `the report doesn't depend on the order in which keys are checked`() throws {
     let calls = (0..<8).flatMap { (key: Int) -> [Call] in
-      let place = 4 * key
+      let position = 4 * key
       return [
-        Call(process: 0, "add", key: .int(key), input: .int(1), invoked: place, returned: place + 1),
+        Call(process: 0, "add", key: .int(key), input: .int(1), invoked: position, returned: position + 1),
         Call(
-          process: 0, "read", key: .int(key), output: .int(key % 3), invoked: place + 2,
-          returned: place + 3),
+          process: 0, "read", key: .int(key), output: .int(key % 3), invoked: position + 2,
+          returned: position + 3),
       ]
     }
     let history = Self.history(calls)
-    let one = try Linearizability.check(history, model: .counter)
-    let other = try Linearizability.check(
+    let forwardReport = try Linearizability.check(history, model: .counter)
+    let backwardReport = try Linearizability.check(
       history, model: .counter,
       runParts: { count, report in
         (0..<count).reversed().map(report).reversed()
       })
-    #expect(one == other && one.findings.count == 5)
+    #expect(forwardReport == backwardReport && forwardReport.findings.count == 5)
   }
 
-  @Test func `a bound on steps also ends a check of several keys`() throws {
-    let ok = Call(process: 41, "add", key: .text("ok"), input: .int(1), invoked: 42, returned: 43)
+  @Test func `the step bound applies to a check of several keys`() throws {
+    let validCall = Call(process: 41, "add", key: .text("ok"), input: .int(1), invoked: 42, returned: 43)
     let report = try Linearizability.check(
-      Self.history(Self.endless + [ok]), model: .counter, within: Bounds(steps: 100_000))
+      Self.history(Self.endless + [validCall]), model: .counter, within: Bounds(steps: 100_000))
     #expect(report.verdict == .unknown && report.obstacle?.hasPrefix("key endless: ") == true)
   }
 
-  /// A history with many writes without an answer, whose orders a search would try for hours.
+  /// Prepends enough timed-out writes that a full search would take hours, and returns the first finding.
   private func crowded(_ lines: String) throws -> Finding {
-    let crowd = (0..<30).map { "\($0) :invoke :write \($0)\n\($0) :info :write \($0)\n" }.joined()
-    let report = try Linearizability.check(try HistoryText.read(crowd + lines), model: .casRegister)
+    let timeouts = (0..<30).map { "\($0) :invoke :write \($0)\n\($0) :info :write \($0)\n" }.joined()
+    let report = try Linearizability.check(try HistoryText.read(timeouts + lines), model: .casRegister)
     #expect(report.verdict == .notOk && report.steps < 100_000)
     return try #require(report.findings.first)
   }
 
-  @Test func `a read of what nobody wrote is told before any search`() throws {
+  @Test func `a thin-air read is detected without a full search`() throws {
     let finding = try crowded("50 :invoke :read nil\n50 :ok :read 777\n")
     #expect(finding.name == "thin-air read")
     #expect(finding.sentence == "read -> 777 by process 50 saw a value that nobody wrote")
-    let typed = try crowded("50 :invoke :read nil\n50 :ok :read \"7\"\n")
-    #expect(typed.sentence.hasSuffix("; 7 was written with a different type (number vs. string)"))
+    let typeMismatch = try crowded("50 :invoke :read nil\n50 :ok :read \"7\"\n")
+    #expect(typeMismatch.sentence.hasSuffix("; 7 was written with a different type (number vs. string)"))
   }
 
-  @Test func `a client that does not see its own write is told before any search`() throws {
+  @Test func `a client that misses its own write is detected without a full search`() throws {
     let finding = try crowded(
       """
       50 :invoke :write 100
@@ -83,11 +84,11 @@ import Testing
     #expect(finding.linearization?.stuck == finding.calls.last)
   }
 
-  @Test func `a read from before the write, and one that goes back, have their names`() throws {
-    let future = try crowded(
+  @Test func `future reads and non-monotonic reads are reported by name`() throws {
+    let futureRead = try crowded(
       "50 :invoke :read nil\n50 :ok :read 100\n50 :invoke :write 100\n50 :ok :write 100\n")
-    #expect(future.name == "future read")
-    let back = try crowded(
+    #expect(futureRead.name == "future read")
+    let nonMonotonicRead = try crowded(
       """
       50 :invoke :write 100
       50 :ok :write 100
@@ -97,15 +98,15 @@ import Testing
       51 :invoke :read nil
       51 :ok :read 100
       """)
-    #expect(back.name == "monotonic reads")
+    #expect(nonMonotonicRead.name == "monotonic reads")
   }
 
-  @Test func `a register whose values differ needs no search to be right`() throws {
+  @Test func `a register with unique values is proven linearizable without a search`() throws {
     let calls = (0..<200).flatMap { (number: Int) -> [Call] in
-      let place = 3 * number
+      let position = 3 * number
       return [
-        Call(process: 0, "write", input: .int(number), outcome: .unknown, invoked: place, returned: nil),
-        Call(process: 1, "read", output: .int(number), invoked: place + 1, returned: place + 2),
+        Call(process: 0, "write", input: .int(number), outcome: .unknown, invoked: position, returned: nil),
+        Call(process: 1, "read", output: .int(number), invoked: position + 1, returned: position + 2),
       ]
     }
     let report = try Linearizability.check(Self.history(calls), model: .register)

@@ -4,7 +4,7 @@ import Engine
 import Sampling
 import Testing
 
-/// The promises that a history breaks, as names of what is found.
+/// Returns the name of the first finding for each consistency model that the history violates.
 private func broken(_ timeline: String, versions: VersionOrder = .sessions) throws -> [Consistency: String] {
   var names: [Consistency: String] = [:]
   for consistency in Consistency.allCases where consistency != .eventual {
@@ -12,19 +12,20 @@ private func broken(_ timeline: String, versions: VersionOrder = .sessions) thro
   }
   return names
 }
+
 private func finding(_ consistency: Consistency, _ timeline: String) throws -> Finding {
   try #require(try consistency.check(timeline).findings.first, "\(consistency): Timeline(\"\(timeline)\")")
 }
 
 @Suite struct ClassicHistories {
   /// Lamport 1979, and Attiya & Welch, Sequential Consistency versus Linearizability, TOCS 1994.
-  @Test func aStaleReadAfterAWriteHadEndedIsSequential() throws {
+  @Test func `a stale read is sequentially consistent but not linearizable`() throws {
     let history = "a wx1, a wx2, b rx1"
     #expect(try broken(history) == [:])
     #expect(!BruteForce(Timeline(history).history).isLinearizable)
   }
 
-  @Test func storeBuffersAreCausalAndNotSequential() throws {
+  @Test func `store buffering is causally but not sequentially consistent`() throws {
     let history = "a wx1, a ry-, b wy1, b rx-"
     #expect(try broken(history) == [.sequential: "not sequential"])
     let finding = try finding(.sequential, history)
@@ -39,25 +40,25 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
           + "nil; after the longest valid order, y is 1"))
   }
 
-  @Test func eachKeyMayBeSequentialAndBothTogetherNot() throws {
+  @Test func `sequential consistency doesn't compose across keys`() throws {
     #expect(try broken("a wx1, a ry-, b wy1, b rx-")[.sequential] != nil)
     #expect(try broken("a wx1, b rx-") == [:])
     #expect(try broken("a ry-, b wy1") == [:])
   }
 
-  @Test func independentReadersMayDisagreeOnIndependentWrites() throws {
+  @Test func `readers that disagree on independent writes violate only sequential consistency`() throws {
     let history = "a wx1, b wy1, c rx1, c ry-, d ry1, d rx-"
     #expect(try broken(history) == [.sequential: "not sequential"])
     #expect(try finding(.sequential, history).cycle.map(\.kind) == [.rw, .wr, .process, .rw, .wr, .process])
   }
 
   /// Ahamad et al. 1995: concurrent writes may be seen in different orders.
-  @Test func causalMemoryLetsReadersOrderConcurrentWritesDifferently() throws {
+  @Test func `causal memory lets readers order concurrent writes differently`() throws {
     #expect(
       try broken("a wx1, b wx2, c rx1, c rx2, d rx2, d rx1") == [.sequential: "not sequential"])
   }
 
-  @Test func anEffectWithoutItsCauseIsNotCausal() throws {
+  @Test func `seeing an effect without its cause violates causal consistency`() throws {
     let history = "a wx1, b rx1, b wy1, c ry1, c rx-"
     #expect(
       try broken(history) == [
@@ -66,15 +67,21 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     #expect(
       try finding(.causal, history).sentence
         == "read x -> nil by c saw the initial value, although write x 1 by a causally precedes "
-        + "it: read x -> "
-        + "1 by b "
+        + "it: read x -> 1 by b "
         + "saw write x 1 by a, and b issued read x -> 1 by b before write y 1 by b, and read y -> 1 by c "
         + "saw write y 1 by b, and c issued read y -> 1 by c before read x -> nil by c")
   }
 }
 
 @Suite struct PlantedViolations {
-  struct Pattern { let history: String, name: String, calls: [Int], key: String? }
+  /// A history that violates causal consistency, and the finding it should produce.
+  struct Pattern {
+    let history: String
+    let name: String
+    let calls: [Int]
+    let key: String?
+  }
+
   static let patterns: [Pattern] = [
     Pattern(history: "a rx1, a wx1", name: "CyclicCO", calls: [1, 0], key: "x"),
     Pattern(history: "a rx1, a wy1, b ry1, b wx1", name: "CyclicCO", calls: [1, 2, 3, 0], key: nil),
@@ -88,15 +95,17 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     Pattern(history: "a wx1!, b rx1", name: "thin-air read", calls: [1, 0], key: "x"),
   ]
 
-  @Test(arguments: patterns) func eachBadPatternOfCausalMemoryIsFoundByItsName(_ pattern: Pattern) throws {
+  @Test(arguments: patterns) func `each bad pattern of causal memory is reported by name`(_ pattern: Pattern)
+    throws
+  {
     let finding = try finding(.causal, pattern.history)
-    let repeated: Comment = "Timeline(\"\(pattern.history)\"): \(finding.sentence)"
-    #expect(finding.name == pattern.name, repeated)
-    #expect(finding.calls == pattern.calls, repeated)
-    #expect(finding.key == pattern.key.map { .text($0) }, repeated)
+    let context: Comment = "Timeline(\"\(pattern.history)\"): \(finding.sentence)"
+    #expect(finding.name == pattern.name, context)
+    #expect(finding.calls == pattern.calls, context)
+    #expect(finding.key == pattern.key.map { .text($0) }, context)
   }
 
-  @Test func aProcessThatForgetsItsWriteBreaksReadYourWrites() throws {
+  @Test func `a process that misses its own write violates read your writes`() throws {
     let history = "a wx1, a wx2, a rx1"
     #expect(
       try broken(history) == [
@@ -115,7 +124,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
         + "been written")
   }
 
-  @Test func aReadThatGoesBackBreaksMonotonicReadsAndNotReadYourWrites() throws {
+  @Test func `reading an older value violates monotonic reads but not read your writes`() throws {
     let history = "a wx1, b rx1, b wx2, c rx2, c rx1"
     #expect(
       try broken(history) == [
@@ -127,7 +136,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
         + "write x 2 by b")
   }
 
-  @Test func theSecondWriteWithoutTheFirstBreaksMonotonicWrites() throws {
+  @Test func `seeing a second write without the first violates monotonic writes`() throws {
     let history = "a wx1, a wy1, b ry1, b rx-"
     #expect(
       try broken(history) == [
@@ -143,7 +152,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
         + "saw write x 1 by a, and a issued write x 1 by a before write x 2 by a")
   }
 
-  @Test func aWriteSeenWithoutWhatItsWriterHadReadBreaksWritesFollowReads() throws {
+  @Test func `seeing a write without what its writer had read violates writes follow reads`() throws {
     let history = "a wx1, b rx1, b wy1, c ry1, c wz1, d rz1, d rx-"
     #expect(
       try broken(history) == [
@@ -164,7 +173,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
 }
 
 @Suite struct WhatIsNotAViolation {
-  @Test func onlyRealTimeKnowsWhichOfTwoProcessesWroteFirst() throws {
+  @Test func `writes by different processes are ordered only under real-time version order`() throws {
     let history = "a wx1, b wx2, c rx2, c rx1"
     #expect(try broken(history) == [:])
     #expect(try broken(history, versions: .realtime) == [.monotonicReads: "monotonic reads"])
@@ -179,18 +188,18 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
   @Test(arguments: [
     "a wx1?, a rx-, a rx1", "a wx1?, a wx2, b rx2, b rx1", "a wx1!, a rx-", "a wx1, a rx-?",
     "a wx1?, a wy1, b ry1, b rx-", "a wx1, a rx1, a wx1, a rx1",
-  ]) func aCallWithoutAnswerOrAFailedOneIsNotHeldAgainstAnybody(_ history: String) throws {
+  ]) func `timed-out, failed and repeated calls don't cause false violations`(_ history: String) throws {
     #expect(try broken(history) == [:], "Timeline(\"\(history)\")")
   }
 
-  @Test func aWriteWithoutAnswerThatWasReadDidHappen() throws {
+  @Test func `a timed-out write counts once a read has observed it`() throws {
     #expect(
       try broken("a wx1?, b rx1, b rx-") == [
         .sequential: "not sequential", .causal: "WriteCOInitRead", .monotonicReads: "monotonic reads",
       ])
   }
 
-  @Test func aValueThatWasWrittenTwiceIsTakenFromWhicheverWriteFits() throws {
+  @Test func `a value written twice is attributed to whichever write fits`() throws {
     #expect(try broken("a wx1, a wx2, b wx1, c rx2, c rx1") == [:])
     let finding = try finding(.monotonicReads, "a wx1, b wx1, c rx1, c rx-")
     #expect(
@@ -207,11 +216,11 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
   @Test(arguments: [
     "a wx1, b rx-, b rx1, c rx1", "a wx1, b wx2, c rx2, c rx1, a rx1", "a rx-", "a wx1?, b rx-",
   ])
-  func lastReadsThatAgreeHaveConverged(_ history: String) throws {
+  func `final reads that agree have converged`(_ history: String) throws {
     #expect(try report(history) == Report(.ok), "Timeline(\"\(history)\")")
   }
 
-  @Test func lastReadsThatDifferHaveNotConverged() throws {
+  @Test func `final reads that differ haven't converged`() throws {
     let finding = try #require(try report("a wx1, b wx2, c rx1, d rx2, c rx1").findings.first)
     #expect(finding.name == "no convergence")
     #expect(finding.calls == [4, 3])
@@ -220,16 +229,15 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     )
   }
 
-  @Test func everybodySeeingTheFirstValueForeverIsNoConvergence() throws {
+  @Test func `agreeing on the initial value after a write isn't convergence`() throws {
     #expect(
       try report("a wx1, b rx-, c rx-").findings.map(\.sentence) == [
         "read x -> nil by b saw the initial value, although every write to x had completed, most "
-          + "recently write "
-          + "x 1 by a"
+          + "recently write x 1 by a"
       ])
   }
 
-  @Test func readsBeforeTheHistorySettledDoNotCount() throws {
+  @Test func `reads before the history settled are ignored`() throws {
     let history = "a wx1, b rx-, c rx1"
     #expect(try report(history).verdict == .notOk)
     #expect(try report(history, settled: 4) == Report(.ok))
@@ -238,7 +246,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
         == Report(.unknown, obstacle: "x was never read after its last write completed"))
   }
 
-  @Test func aWriteThatNeverEndedExcusesItsOwnValueOnly() throws {
+  @Test func `a timed-out write only excuses disagreement about its own value`() throws {
     #expect(
       try report("a wx1, b wx2?, c rx1, d rx2")
         == Report(
@@ -251,54 +259,53 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
 }
 
 @Suite struct BoundsOfConsistency {
-  /// Fifteen writes of each of two values, and a reader that sees them change too often: every order must be
-  /// tried, since nobody knows which write a read saw.
+  /// Fifteen writes each of two values, and a reader that sees the value change more often than that allows.
+  /// It's ambiguous which write each read saw, so the search has to try every order.
   private var wide: History {
-    let round = "abcde".map { "\($0) wx1, \($0) wx2" }
+    let writes = "abcde".map { "\($0) wx1, \($0) wx2" }
     let reads = Array(repeating: "f rx1, f rx2", count: 16)
-    return Timeline((round + round + round + reads).joined(separator: ", ")).history
+    return Timeline((writes + writes + writes + reads).joined(separator: ", ")).history
   }
 
-  @Test func aBoundMakesTheAnswerUnknownAndSaysWhich() throws {
-    let steps = try Consistency.sequential.check(wide, within: Bounds(steps: 50))
-    #expect(steps.verdict == .unknown)
-    #expect(steps.steps == 50)
-    #expect(steps.obstacle == "the check reached its step limit")
-    let time = try Consistency.sequential.check(wide, within: Bounds(isTimeOver: { true }))
-    #expect(time.obstacle == "the check timed out")
-    let memory = try Consistency.sequential.check(wide, within: Bounds(memory: 20_000))
-    #expect(memory.obstacle == "the check reached its memory limit")
+  @Test func `hitting a bound makes the verdict unknown, and the report names the bound`() throws {
+    let stepLimitReport = try Consistency.sequential.check(wide, within: Bounds(steps: 50))
+    #expect(stepLimitReport.verdict == .unknown)
+    #expect(stepLimitReport.steps == 50)
+    #expect(stepLimitReport.obstacle == "the check reached its step limit")
+    let timeLimitReport = try Consistency.sequential.check(wide, within: Bounds(isTimeOver: { true }))
+    #expect(timeLimitReport.obstacle == "the check timed out")
+    let memoryLimitReport = try Consistency.sequential.check(wide, within: Bounds(memory: 20_000))
+    #expect(memoryLimitReport.obstacle == "the check reached its memory limit")
     for consistency in Consistency.allCases where consistency != .eventual {
-      let bounded = try consistency.check(
+      let report = try consistency.check(
         Timeline("a wx1, a wx2, a wy1, b ry1, b rx1, b rx2").history, within: Bounds(steps: 0))
-      #expect(bounded.verdict == .unknown, "\(consistency)")
+      #expect(report.verdict == .unknown, "\(consistency)")
     }
   }
 
-  @Test func tooManyChoicesOfWhatWasReadMakeTheAnswerUnknown() throws {
+  @Test func `too many ambiguous reads make the verdict unknown`() throws {
     let history = "a wx1, b wx1, " + Array(repeating: "c rx1", count: 11).joined(separator: ", ")
     let report = try Consistency.causal.check(history)
     #expect(report.verdict == .unknown)
     #expect(
       report.obstacle?.hasPrefix(
-        "values were written more than once, such as 1 to x, so it's "
-          + "unclear") == true
+        "values were written more than once, such as 1 to x, so it's unclear") == true
     )
     #expect(try Consistency.sequential.check(history).verdict == .ok)
   }
 
-  @Test(.long) func aSequentialHistoryOfTheUsualSizeIsJudgedWithinFewSteps() throws {
+  @Test(.long) func `a typical sequential history is checked in few steps`() throws {
     var random = Random(seed: 7, stream: "store")
-    var held: [Int: Value] = [:]
+    var values: [Int: Value] = [:]
     var history = History(processes: ["a", "b", "c", "d", "e"])
     for index in 0..<200 {
       let key = Int(random.next() >> 40) % 3
       let isWrite = random.next() >> 63 == 0
-      if isWrite { held[key] = .int(index) }
+      if isWrite { values[key] = .int(index) }
       history.calls.append(
         Call(
           process: Int(random.next() >> 40) % 5, isWrite ? "write" : "read", key: .int(key),
-          input: isWrite ? .int(index) : .none, output: isWrite ? .none : held[key] ?? .none,
+          input: isWrite ? .int(index) : .none, output: isWrite ? .none : values[key] ?? .none,
           invoked: 2 * index,
           returned: 2 * index + 1))
     }
@@ -308,7 +315,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     }
   }
 
-  @Test func getAndPutAreReadAndWriteAndAKeyMayBeginWithAValue() throws {
+  @Test func `get and put act as read and write, and a key can have an initial value`() throws {
     let history = History(
       [
         Call(process: 0, "get", key: .text("0"), output: .text(""), invoked: 0, returned: 1),
@@ -321,7 +328,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     }
   }
 
-  @Test func whatIsNeitherAReadNorAWriteIsRefused() {
+  @Test func `operations other than reads and writes are rejected`() {
     let history = History([Call(process: 0, "cas", invoked: 0, returned: 1)], processes: ["a"])
     #expect(throws: ConsistencyError.notARegister(function: "cas", call: 0)) {
       try Consistency.sequential.check(history)

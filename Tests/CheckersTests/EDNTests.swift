@@ -3,21 +3,24 @@ import Checkers
 import Engine
 import Testing
 
-/// Draws elements of every form.
+/// Generates random EDN elements of every form.
 struct EDNGenerator {
   var random: Random
+
   init(seed: UInt64) { random = Random(seed: seed, stream: "edn") }
 
-  mutating func pick<Content>(_ contents: [Content]) -> Content {
-    contents[Int(random.below(Int64(contents.count)))]
+  mutating func pick<Choice>(_ choices: [Choice]) -> Choice {
+    choices[Int(random.below(Int64(choices.count)))]
   }
+
   mutating func name() -> String {
     let first = pick(Array("abzAZ*!_?$%&=<>é-+."))
     let rest = (0..<random.below(6)).map { _ in pick(Array("az09.*+!-_?$%&=<>|:#'é")) }
-    // What begins like a number is none, nor are the three words.
+    // Insert a letter after a leading sign or dot, so the name can't be parsed as a number.
     let name = String(first) + (first == "." || "+-".contains(first) ? "x" : "") + String(rest)
     return random.below(4) == 0 ? name + "/" + String(rest.reversed()) + "x" : name
   }
+
   mutating func text() -> String {
     var text = ""
     for _ in 0..<random.below(8) {
@@ -28,6 +31,7 @@ struct EDNGenerator {
     }
     return text
   }
+
   mutating func element(depth: Int) -> EDN {
     let form = random.below(depth > 0 ? 15 : 10)
     switch form {
@@ -57,27 +61,29 @@ struct EDNGenerator {
     default: return EDN(.tagged("t" + name(), element(depth: depth - 1)))
     }
   }
+
   private mutating func elements(_ depth: Int) -> [EDN] {
     (0..<random.below(5)).map { _ in element(depth: depth) }
   }
+
   private func distinct(_ elements: [EDN]) -> [EDN] {
     elements.indices.filter { elements.firstIndex(of: elements[$0]) == $0 }.map { elements[$0] }
   }
 }
 
 @Suite struct EDNTests {
-  @Test func whatIsPrintedReadsBackAsTheSameElement() throws {
+  @Test func `every element survives a round trip through text`() throws {
     for seed in UInt64(0)..<3000 {
       var generator = EDNGenerator(seed: seed)
       let element = generator.element(depth: 5)
       let text = element.description
-      let read = try EDNReader.read(text)
-      #expect(read == [element], "EDNGenerator(seed: \(seed)): \(text)")
-      #expect(read.first?.description == text)
+      let parsedElements = try EDNReader.read(text)
+      #expect(parsedElements == [element], "EDNGenerator(seed: \(seed)): \(text)")
+      #expect(parsedElements.first?.description == text)
     }
   }
 
-  @Test func eachFormIsRead() throws {
+  @Test func `every EDN form is parsed`() throws {
     let text = #"""
       nil true false ; a comment ] with anything
       12, -3 +4 7N 0x1F 0 -0 1.5 -2e3 1E+2 0.1M 2M ##Inf ##-Inf
@@ -105,18 +111,18 @@ struct EDNGenerator {
     #expect(try EDNReader.read("") == [] && EDNReader.read(" ,; nothing") == [])
   }
 
-  @Test func anElementKnowsWhereItBegan() throws {
+  @Test func `an element records its line and offset`() throws {
     let elements = try EDNReader.read("1 \"a\nb\" ;c\n {:a\n [2]}")
     #expect(elements.map(\.line) == [1, 1, 3])
     #expect(elements.map(\.offset) == [0, 2, 12])
     guard case .map(let entries) = elements[2].form else {
-      Issue.record("no map")
+      Issue.record("expected a map")
       return
     }
     #expect(entries[0].value.line == 4)
   }
 
-  @Test func entriesOfMapsAndSetsHaveNoOrder() throws {
+  @Test func `maps and sets compare equal regardless of order`() throws {
     let elements = try EDNReader.read("{:a #{1 2} :b 3} {:b 3 :a #{2 1}} {:a #{1 2} :b 4} [1 2] (1 2)")
     #expect(elements[0] == elements[1] && elements[0].hashValue == elements[1].hashValue)
     #expect(elements[0] != elements[2] && elements[3] != elements[4])
@@ -166,19 +172,22 @@ struct EDNGenerator {
     ("#(a)", "1:1: expected {, _ or a tag such as inst after \"#\", found \"\""),
     ("#:a{:b 1}", "1:1: expected {, _ or a tag such as inst after \"#\", found \":a\""),
   ]
-  @Test(arguments: refusals) func whatIsNoElementIsRefusedWithItsPlace(_ text: String, _ message: String) {
+
+  @Test(arguments: refusals) func `invalid input is rejected with its line and column`(
+    _ text: String, _ message: String
+  ) {
     let error = #expect(throws: Diagnostic.self) { try EDNReader.read(text) }
     #expect(error?.description == message)
   }
 
   @Test(arguments: ["[", "#_", "#a ", "#{", "{1 ", "{[", "(", "#_ #a ["])
-  func depthIsBounded(_ open: String) throws {
-    let text = String(repeating: open, count: 100_000)
+  func `nesting depth is limited`(_ opener: String) throws {
+    let text = String(repeating: opener, count: 100_000)
     let error = #expect(throws: Diagnostic.self) { try EDNReader.read(text) }
     #expect(error?.message == "elements nest more than 64 levels deep, which is the limit")
-    let fits = String(repeating: "[", count: 64) + String(repeating: "]", count: 64)
-    #expect(try EDNReader.read(fits).count == 1)
-    // Sets within sets are hashed at each depth.
+    let deepestAllowed = String(repeating: "[", count: 64) + String(repeating: "]", count: 64)
+    #expect(try EDNReader.read(deepestAllowed).count == 1)
+    // Nested sets are hashed at every level, so make sure that the maximum depth is still practical.
     let sets = String(repeating: "#{1 ", count: 63) + String(repeating: "}", count: 63)
     #expect(try EDNReader.read(sets) == EDNReader.read(sets))
   }

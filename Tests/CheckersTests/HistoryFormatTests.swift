@@ -3,9 +3,9 @@ import Checkers
 import Engine
 import Testing
 
-/// The texts in which databases and test tools write down what clients did.
+/// Tests for the formats in which databases and testing tools record client operations.
 @Suite struct HistoryFormatTests {
-  /// One write that succeeds, as three versions of Jepsen log it, among lines of other loggers.
+  /// A successful write as logged by three versions of Jepsen, mixed with output from other loggers.
   private static let logs = [
     """
     2031-02-03 10:00:00,000{GMT}\tINFO\t[jepsen test runner] jepsen.core: Running test:
@@ -28,15 +28,15 @@ import Testing
     """,
   ]
 
-  @Test(arguments: logs) func `a log of Jepsen is read, and the lines of other loggers are skipped`(
+  @Test(arguments: logs) func `a Jepsen log is parsed, skipping lines from other loggers`(
     _ log: String
   ) throws {
     #expect(try HistoryText.read(log).calls.map(\.words) == ["write 3"])
-    let numbered = log.split(separator: "\n").enumerated().map { "\($0 + 1)\t\($1)" }
-    #expect(try HistoryText.read(numbered.joined(separator: "\n")).calls.map(\.words) == ["write 3"])
+    let numberedLines = log.split(separator: "\n").enumerated().map { "\($0 + 1)\t\($1)" }
+    #expect(try HistoryText.read(numberedLines.joined(separator: "\n")).calls.map(\.words) == ["write 3"])
   }
 
-  @Test func `an error may have any number of words and lines`() throws {
+  @Test func `an error message may span several words and lines`() throws {
     let text = """
       0\t:invoke\t:write\t3
       0\t:info\t:write\t3\tlamp.TimeoutError: no reply after 5 s
@@ -54,15 +54,16 @@ import Testing
   private static let maps = [
     "{:process 4, :type :invoke, :f :write, :value 5}", "{:process 4, :type :ok, :f :write, :value 5}",
   ]
+
   @Test(arguments: ["1 ", "  12\t", "7:", ""])
-  func `numbers before the lines are skipped`(_ number: String) throws {
+  func `line numbers are skipped`(_ number: String) throws {
     let history = try HistoryText.read(Self.maps.map { number + $0 }.joined(separator: "\n"))
     #expect(history.calls.map(\.words) == ["write 5"] && history.processes == ["process 4"])
     let lines = "\(number)4 :invoke :write 5\n\(number)4 :ok :write 5\n"
     #expect(try HistoryText.read(lines).processes == ["process 4"])
   }
 
-  @Test func `operations may be JSON, a line each or in one array`() throws {
+  @Test func `operations may be JSON, one per line or in an array`() throws {
     let lines = [
       #"{"process": 0, "type": "invoke", "f": "write", "key": "a/b", "value": 1.0, "time": 5}"#,
       #"{"process":0,"type":"ok","f":"write","key":"a\/b","value":1,"time":6}"#,
@@ -82,7 +83,7 @@ import Testing
       "1:24: unknown :type \"invoked\"; did you mean \"invoke\"? (types: invoke, ok, fail, info)")
   }
 
-  @Test func `a transaction needs no name, and no client if nobody knows when it ran`() throws {
+  @Test func `a transaction may omit its function, and its process if it has no invocation`() throws {
     let text = """
       {:process 0, :type :invoke, :value [[:append :x 1]]}
       {:process 0, :type :ok, :value [[:append :x 1]]}
@@ -92,8 +93,8 @@ import Testing
     let history = try HistoryText.read(text)
     #expect(history.calls.map(\.function) == ["txn", "txn", "txn"])
     #expect(try Transactions.check(history, as: .listAppend).verdict == .ok)
-    let bad = try HistoryText.read(text + "{:type :ok, :value [[:r :x [2]]]}")
-    #expect(try Transactions.check(bad, as: .listAppend).verdict == .notOk)
+    let invalidHistory = try HistoryText.read(text + "{:type :ok, :value [[:r :x [2]]]}")
+    #expect(try Transactions.check(invalidHistory, as: .listAppend).verdict == .notOk)
   }
 
   @Test(arguments: [
@@ -116,12 +117,12 @@ import Testing
     "INFO jepsen.util: 0 ok read 2", "INFO jepsen.util: {:process 0, :type :ok, :f :read, :value 2}",
     "INFO jepsen.util: c1 :ok :read 2", "INFO jepsen.util: 1 :invoke :read nil\r0 :ok :read 2",
   ])
-  func `a line of a log that looks like an operation is never skipped`(_ line: String) {
+  func `a log line that looks like an operation is never skipped silently`(_ line: String) {
     let log = "INFO jepsen.util: 0 :invoke :read nil\n" + line
     #expect(#expect(throws: Diagnostic.self) { try HistoryText.read(log) }?.line == 2)
   }
 
-  @Test func `an operation is not mistaken for the rest of an error`() {
+  @Test func `an operation isn't mistaken for the continuation of an error message`() {
     let text = "0 :invoke :read nil\n1 :invoke :write 1\n1 :info :write 1 timeout\np0 :ok :read 2"
     #expect(#expect(throws: Diagnostic.self) { try HistoryText.read(text) }?.line == 4)
   }
@@ -135,19 +136,21 @@ import Testing
   }
 
   @Test(arguments: [("5", Verdict.ok), ("6", .notOk)])
-  func `a transaction may have any name`(_ seen: String, _ verdict: Verdict) throws {
+  func `a transaction may have any name`(_ readValue: String, _ verdict: Verdict) throws {
     let text = """
       0 :invoke :write [[:w 1 5]]
       0 :ok :write [[:w 1 5]]
       1 :invoke :read [[:r 1 nil]]
       1 :info :read :timed-out
       2 :invoke :audit [[:r 1 nil]]
-      2 :ok :audit [[:r 1 \(seen)]]
+      2 :ok :audit [[:r 1 \(readValue)]]
       """
     let history = try HistoryText.read(text, transactions: true)
     #expect(try Transactions.check(history, as: .register).verdict == verdict)
-    let plain = try HistoryText.read("0 :invoke :write 5\n0 :ok :write 5", transactions: true)
-    let error = #expect(throws: TransactionError.self) { try Transactions.check(plain, as: .register) }
+    let registerHistory = try HistoryText.read("0 :invoke :write 5\n0 :ok :write 5", transactions: true)
+    let error = #expect(throws: TransactionError.self) {
+      try Transactions.check(registerHistory, as: .register)
+    }
     #expect(error?.problem == .notATransaction(function: "write"))
   }
 
@@ -159,7 +162,7 @@ import Testing
     #expect(throws: ModelError.self) { try Linearizability.check(history, model: model) }
   }
 
-  @Test func `a cas that returned false is not taken for a successful one`() throws {
+  @Test func `a cas that returned false isn't treated as successful`() throws {
     let history = try HistoryText.read("0 :invoke :cas [nil 1]\n0 :ok :cas false")
     #expect(throws: ModelError.self) { try Linearizability.check(history, model: .casRegister) }
   }
@@ -180,56 +183,56 @@ import Testing
     #expect(try Consistency.causal.check(history).verdict == .ok)
   }
 
-  @Test func `a client goes on after an operation without an answer`() throws {
+  @Test func `a client can continue after a timeout`() throws {
     let history = try HistoryText.read(
       "0 :invoke :write 1\n0 :info :write 1\n0 :invoke :read nil\n0 :ok :read 1")
     #expect(history.calls.map(\.returned) == [nil, 2])
   }
 }
 
-/// What a history leaves out is unknown, and proves nothing.
+/// Values that a history omits are treated as unknown, so they can't prove a violation.
 @Suite struct UnknownValueTests {
   private func verdict(_ model: ModelName, _ lines: String...) throws -> Verdict {
     try Linearizability.check(try HistoryText.read(lines.joined(separator: "\n")), model: model).verdict
   }
 
-  @Test func `a value that comes only with the answer is what was written`() throws {
+  @Test func `a write's value may appear only in its response`() throws {
     let write = ["{:process 0 :type :invoke :f :write}", "{:process 0 :type :ok :f :write :value 5}"]
     let read = "{:process 0 :type :invoke :f :read}"
     #expect(
       try verdict(.register, write[0], write[1], read, "{:process 0 :type :ok :f :read :value 5}") == .ok)
-    let stale = "{:process 0 :type :ok :f :read :value nil}"
-    #expect(try verdict(.register, write[0], write[1], read, stale) == .notOk)
+    let staleRead = "{:process 0 :type :ok :f :read :value nil}"
+    #expect(try verdict(.register, write[0], write[1], read, staleRead) == .notOk)
   }
 
-  @Test func `a read without a value says nothing, and a read of nil says that nothing was there`() throws {
+  @Test func `a read without a value is ignored, but a read of nil is checked`() throws {
     let write = "{:process 0 :type :invoke :f :write :value 5} {:process 0 :type :ok :f :write}"
     let read = "{:process 0 :type :invoke :f :read}"
     #expect(try verdict(.register, write, read, "{:process 0 :type :ok :f :read}") == .ok)
     #expect(try verdict(.register, write, read, "{:process 0 :type :ok :f :read :value nil}") == .notOk)
   }
 
-  @Test func `a write of which nobody learnt the value may have written anything`() throws {
-    let lost = "{:process 0 :type :invoke :f :write} {:process 0 :type :info :f :write}"
+  @Test func `a timed-out write with no recorded value may have written anything`() throws {
+    let timeout = "{:process 0 :type :invoke :f :write} {:process 0 :type :info :f :write}"
     let read = "{:process 1 :type :invoke :f :read} {:process 1 :type :ok :f :read :value 7}"
     for model in [ModelName.register, .casRegister] {
-      #expect(try verdict(model, lost, read) == .unknown)
-      #expect(try verdict(model, read, lost) == .notOk)
+      #expect(try verdict(model, timeout, read) == .unknown)
+      #expect(try verdict(model, read, timeout) == .notOk)
     }
-    let history = try HistoryText.read(lost + read)
+    let history = try HistoryText.read(timeout + read)
     #expect(
       try Linearizability.check(history, model: .register).obstacle?.contains("write by process 0") == true)
     #expect(try Consistency.sequential.check(history).verdict == .unknown)
   }
 
-  @Test func `a transaction of which nobody learnt the content may have written anything`() throws {
-    let lost = "{:process 0 :type :invoke :f :txn}"
+  @Test func `a timed-out transaction with no recorded operations may have written anything`() throws {
+    let timeout = "{:process 0 :type :invoke :f :txn}"
     let read = "{:type :ok, :value [[:r :x [7]]]} {:type :ok, :value [[:append :x 8] [:r :x [7 8]]]}"
-    #expect(try Transactions.check(try HistoryText.read(lost + read), as: .listAppend).verdict == .ok)
+    #expect(try Transactions.check(try HistoryText.read(timeout + read), as: .listAppend).verdict == .ok)
     #expect(try Transactions.check(try HistoryText.read(read), as: .listAppend).verdict == .notOk)
   }
 
-  @Test func `pairs are keys with their values if a client asks with a key alone`() throws {
+  @Test func `pairs are inferred to be keys and values when a read passes only a key`() throws {
     let text = """
       0 :invoke :write [7 1]
       0 :ok :write [7 1]
@@ -238,16 +241,16 @@ import Testing
       2 :invoke :read [7 nil]
       2 :ok :read [7 1]
       """
-    let (split, witness) = try #require(try HistoryText.read(text).withIndependentKeys)
+    let (keyedHistory, witness) = try #require(try HistoryText.read(text).withIndependentKeys)
     #expect(witness == 1)
-    #expect(try split == HistoryText.read(text, independent: true))
-    #expect(try Linearizability.check(split, model: .casRegister).verdict == .ok)
+    #expect(try keyedHistory == HistoryText.read(text, independent: true))
+    #expect(try Linearizability.check(keyedHistory, model: .casRegister).verdict == .ok)
     #expect(try HistoryText.read("0 :invoke :write [7 1]\n0 :ok :write [7 1]").withIndependentKeys == nil)
     #expect(try HistoryText.read(text + "\n2 :invoke :write 3").withIndependentKeys == nil)
     #expect(try HistoryText.read("0 :invoke :cas [1 2]\n0 :ok :cas [1 2]").withIndependentKeys == nil)
   }
 
-  @Test func `a key may begin with a value`() throws {
+  @Test func `a key can have an initial value`() throws {
     let cas = try HistoryText.read("0 :invoke :cas [0 3]\n0 :ok :cas [0 3]")
     #expect(try Linearizability.check(cas, model: .casRegister).verdict == .notOk)
     #expect(try Linearizability.check(cas, model: .casRegister, initial: { _ in .int(0) }).verdict == .ok)
@@ -264,24 +267,25 @@ import Testing
   private func verdict(_ lines: String) throws -> Verdict {
     try Linearizability.check(try HistoryText.read(lines), model: .queue).verdict
   }
+
   private static let two = "0 :invoke :enqueue 1\n0 :ok :enqueue 1\n0 :invoke :enqueue 2\n0 :ok :enqueue 2\n"
 
-  @Test func `a drain takes all elements in their order`() throws {
+  @Test func `a drain returns all elements in order`() throws {
     #expect(try verdict(Self.two + "1 :invoke :drain nil\n1 :ok :drain [1 2]") == .ok)
     #expect(try verdict(Self.two + "1 :invoke :drain nil\n1 :ok :drain [2 1]") == .notOk)
     #expect(try verdict(Self.two + "1 :invoke :drain nil\n1 :ok :drain [1]") == .notOk, "2 is lost")
     #expect(try verdict("1 :invoke :drain nil\n1 :ok :drain []") == .ok)
   }
 
-  @Test func `two drains at once share the elements`() throws {
-    let begin = Self.two + "0 :invoke :drain nil\n1 :invoke :drain nil\n"
-    #expect(try verdict(begin + "0 :ok :drain [1]\n1 :ok :drain [2]") == .ok)
-    #expect(try verdict(begin + "0 :ok :drain [1]\n1 :ok :drain [1 2]") == .notOk)
+  @Test func `concurrent drains split the elements between them`() throws {
+    let prefix = Self.two + "0 :invoke :drain nil\n1 :invoke :drain nil\n"
+    #expect(try verdict(prefix + "0 :ok :drain [1]\n1 :ok :drain [2]") == .ok)
+    #expect(try verdict(prefix + "0 :ok :drain [1]\n1 :ok :drain [1 2]") == .notOk)
   }
 
-  @Test func `nobody knows what a drain without an answer took`() throws {
-    let lost = Self.two + "1 :invoke :drain nil\n1 :info :drain nil\n"
-    #expect(try verdict(lost + "2 :invoke :dequeue nil\n2 :ok :dequeue nil") == .unknown)
-    #expect(try verdict(lost + "2 :invoke :dequeue nil\n2 :ok :dequeue 1") == .ok)
+  @Test func `a timed-out drain may have removed any number of elements`() throws {
+    let timeout = Self.two + "1 :invoke :drain nil\n1 :info :drain nil\n"
+    #expect(try verdict(timeout + "2 :invoke :dequeue nil\n2 :ok :dequeue nil") == .unknown)
+    #expect(try verdict(timeout + "2 :invoke :dequeue nil\n2 :ok :dequeue 1") == .ok)
   }
 }

@@ -2,7 +2,7 @@ import Checkers
 import Engine
 import Testing
 
-@Test func aCallIsToldInTheWordsOfItsOperation() {
+@Test func `a call's summary shows its operation, result and process`() {
   let calls = [
     Call(process: 0, "write", key: .text("x"), input: .int(2), invoked: 0, returned: 1),
     Call(process: 1, "read", key: .text("x"), output: .int(1), invoked: 2, returned: 3),

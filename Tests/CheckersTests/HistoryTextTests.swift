@@ -4,16 +4,17 @@ import Engine
 import Testing
 
 extension History {
-  /// Without the lines of a file.
+  /// The history with its line numbers removed.
   var withoutLines: History {
     var history = self
     for index in history.calls.indices { history.calls[index].line = nil }
     return history
   }
+
   var text: String { HistoryText.lines(of: self).joined(separator: "\n") + "\n" }
 }
 
-/// Expects a text to be refused with that message.
+/// Expects parsing `text` to fail with `message`.
 func expectRefusal(_ text: String, independent: Bool = false, _ message: String) {
   let error = #expect(throws: Diagnostic.self) { try HistoryText.read(text, independent: independent) }
   #expect(error?.description == message)
@@ -32,6 +33,7 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
     {:process 1, :type :info, :f :write, :value 7, :time 18, :index 8, :error :timeout}
     {:process 0, :type :invoke, :f :read}
     """
+
   private static var expected: History {
     var calls = [
       Call(process: 0, "write", input: .int(5), invoked: 0, returned: 2, line: 1),
@@ -42,14 +44,15 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
       Call(process: 1, "write", input: .int(7), outcome: .unknown, invoked: 6, returned: nil, line: 8),
       Call(process: 0, "read", outcome: .unknown, invoked: 7, returned: nil, line: 10),
     ]
-    let times: [(Int64?, Int64?)] = [(10, 13), (12, 14), (15, 16), (17, nil), (nil, nil)]
+    let times: [(invoked: Int64?, returned: Int64?)] = [(10, 13), (12, 14), (15, 16), (17, nil), (nil, nil)]
     for (index, time) in times.enumerated() {
-      (calls[index].invokedTime, calls[index].returnedTime) = time
+      calls[index].invokedTime = time.invoked
+      calls[index].returnedTime = time.returned
     }
     return History(calls, processes: ["process 0", "process 1", "process 2"])
   }
 
-  @Test func mapsAreReadBareOrInOneCollectionOrTagged() throws {
+  @Test func `operation maps may be top-level, inside a collection or tagged`() throws {
     let text = Self.jepsen
     #expect(try HistoryText.read(text) == Self.expected)
     #expect(try HistoryText.read("; a history\n[\(text)]").withoutLines == Self.expected.withoutLines)
@@ -57,7 +60,7 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
     #expect(try HistoryText.read(text.replacing("{", with: "#jepsen.history.Op{")) == Self.expected)
   }
 
-  @Test func aReadThatTimedOutInALogHasEndedAndItsProcessGoesOn() throws {
+  @Test func `a timed-out read in a log completes, and its process continues`() throws {
     let log = """
       INFO  jepsen.util - 0\t:invoke\t:read\tnil
       INFO  jepsen.util - :nemesis\t:info\t:start\t["n1" #<Foo> {]
@@ -79,14 +82,14 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
     #expect(try HistoryText.read(log) == expected)
     let text = log.replacing("INFO  jepsen.util - ", with: "").replacing(
       "\t:timed-out", with: "\tnil\t:timed-out")
-    #expect(try HistoryText.read(text) == expected, "history.txt has the same lines without their beginning")
+    #expect(try HistoryText.read(text) == expected, "history.txt has the same lines without the log prefix")
     #expect(try HistoryText.read(expected.text).withoutLines == expected.withoutLines)
-    // In a history.edn a failed read has failed.
+    // In history.edn, by contrast, a read marked :fail is a real failure.
     let edn = "{:process 0 :type :invoke :f :read} {:process 0 :type :fail :f :read :error :timed-out}"
     #expect(try HistoryText.read(edn).calls.map(\.outcome) == [.fail])
   }
 
-  @Test func aPairIsAKeyWithItsValueOnlyWhereTheCallerSaysSo() throws {
+  @Test func `a pair is split into key and value only when the caller asks for it`() throws {
     let text = """
       {:process 0, :type :invoke, :f :cas, :value [1 [2 3]]}
       {:process 1, :type :invoke, :f :read, :value ["x" nil]}
@@ -97,9 +100,9 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
     #expect(history.calls.map(\.key) == [.int(1), .text("x")])
     #expect(history.calls.map(\.words) == ["cas 1 [2 3]", "read x -> 5"])
     #expect(try HistoryText.read(history.text).withoutLines == history.withoutLines)
-    let whole = try HistoryText.read(text)
-    #expect(whole.calls.map(\.key) == [nil, nil])
-    #expect(whole.calls.map(\.words) == ["cas [1 [2 3]]", "read [x -] -> [x 5]"])
+    let unsplitHistory = try HistoryText.read(text)
+    #expect(unsplitHistory.calls.map(\.key) == [nil, nil])
+    #expect(unsplitHistory.calls.map(\.words) == ["cas [1 [2 3]]", "read [x -] -> [x 5]"])
     expectRefusal(
       "{:process 0, :type :invoke, :f :write, :value 3}", independent: true,
       "1:47: expected [key value], which --independent requires, found \"3\"")
@@ -109,7 +112,7 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
         + "aren't pairs")
   }
 
-  @Test func whatComesBackIsNotWhatWasHandedOver() throws {
+  @Test func `arguments and results are kept separate`() throws {
     let text = """
       {:process 0, :type :invoke, :f :append, :key "0", :value "x 9 0 y"}
       {:process 1, :type :invoke, :f :get, :key "0", :value nil}
@@ -138,7 +141,7 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
     #expect(try HistoryText.read(history.text).withoutLines == history.withoutLines)
   }
 
-  @Test func aClientWithANameGoesOnAfterAnEndThatNobodyKnows() throws {
+  @Test func `a named client continues after an unknown outcome`() throws {
     let history = History(
       [
         Call(
@@ -160,6 +163,7 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
   }
 
   private static let write = "{:process 3 :type :invoke :f :write :value 1}\n"
+
   private static let refusals: [(String, String)] = [
     (
       "{:process 3 :type :ok :f :read}",
@@ -237,28 +241,33 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
     ),
     ("0\t:invoke\t:write\t[3", "1:18: expected \"]\" for this \"[\", found the end"),
   ]
-  @Test(arguments: refusals) func whatIsNoHistoryIsRefusedWithItsPlace(_ text: String, _ message: String) {
+
+  @Test(arguments: refusals) func `an invalid history is rejected with its line and column`(
+    _ text: String, _ message: String
+  ) {
     expectRefusal(text, message)
   }
 
-  @Test func anyHistoryComesBackFromItsText() throws {
+  @Test func `every history survives a round trip through text`() throws {
     for seed in UInt64(0)..<500 {
       var generator = HistoryGenerator(seed: seed)
       let history = generator.history()
-      let read = try HistoryText.read(history.text)
-      #expect(read.withoutLines == history, "HistoryGenerator(seed: \(seed)):\n\(history.text)")
+      let parsedHistory = try HistoryText.read(history.text)
+      #expect(parsedHistory.withoutLines == history, "HistoryGenerator(seed: \(seed)):\n\(history.text)")
     }
   }
 }
 
-/// Draws histories of named and numbered processes with values of all kinds.
+/// Generates random histories with named and numbered processes and every kind of value.
 struct HistoryGenerator {
   var random: Random
+
   init(seed: UInt64) { random = Random(seed: seed, stream: "histories") }
 
-  mutating func pick<Content>(_ contents: [Content]) -> Content {
-    contents[Int(random.below(Int64(contents.count)))]
+  mutating func pick<Choice>(_ choices: [Choice]) -> Choice {
+    choices[Int(random.below(Int64(choices.count)))]
   }
+
   mutating func value(depth: Int = 2) -> Value {
     switch random.below(depth > 0 ? 7 : 5) {
     case 0: .int(Int(random.below(5)))
@@ -273,51 +282,51 @@ struct HistoryGenerator {
 
   mutating func history() -> History {
     var history = History()
-    var numbers: [String: Int] = [:]
-    var open: [String: Int] = [:]
-    var gone: Set<String> = []
-    var place = 0
+    var processIndices: [String: Int] = [:]
+    var pendingCalls: [String: Int] = [:]
+    var crashedProcesses: Set<String> = []
+    var position = 0
     let names = ["west", "process 0", "c 1", "process -2"]
     for _ in 0..<1 + random.below(20) {
-      let name = place == 0 ? names[0] : pick(names)
-      if let index = open[name] {
-        open[name] = nil
-        end(&history.calls[index], at: &place)
-        if history.calls[index].returned == nil { gone.insert(name) }
-      } else if name.hasPrefix("process") ? !gone.contains(name) : true {
-        let process = numbers[name] ?? history.processes.count
-        if numbers[name] == nil { history.processes.append(name) }
-        numbers[name] = process
-        open[name] = history.calls.count
+      let name = position == 0 ? names[0] : pick(names)
+      if let index = pendingCalls[name] {
+        pendingCalls[name] = nil
+        end(&history.calls[index], at: &position)
+        if history.calls[index].returned == nil { crashedProcesses.insert(name) }
+      } else if !name.hasPrefix("process") || !crashedProcesses.contains(name) {
+        let process = processIndices[name] ?? history.processes.count
+        if processIndices[name] == nil { history.processes.append(name) }
+        processIndices[name] = process
+        pendingCalls[name] = history.calls.count
         let function = pick(["read", "write", "cas", "txn", "add one", "dequeue"])
         var call = Call(
           process: process, function, key: random.below(2) == 0 ? .int(3) : nil,
           input: function == "read" || function == "dequeue" ? .none : value(), outcome: .unknown,
-          invoked: place, returned: nil)
+          invoked: position, returned: nil)
         if random.below(2) == 0 { call.invokedTime = random.below(1000) }
         history.calls.append(call)
-        place += 1
+        position += 1
       }
     }
     return history
   }
 
-  private mutating func end(_ call: inout Call, at place: inout Int) {
+  private mutating func end(_ call: inout Call, at position: inout Int) {
     switch random.below(4) {
     case 0: call.outcome = .fail
     case 1: return
     case 2: break
     default:
       call.outcome = .ok
-      let answer = value()
-      // An argument that is nil at first comes with the answer.
-      if call.input == .none, call.function == "write" || call.function == "cas" { call.input = answer }
-      if call.input == .none, call.function == "txn" { call.input = answer }
-      let isAnswer = call.function == "txn" || answer != call.input
-      call.output = isAnswer ? answer : .none
+      let result = value()
+      // If the invocation had no argument, the response supplies it.
+      if call.input == .none, call.function == "write" || call.function == "cas" { call.input = result }
+      if call.input == .none, call.function == "txn" { call.input = result }
+      let isOutput = call.function == "txn" || result != call.input
+      call.output = isOutput ? result : .none
     }
-    call.returned = place
+    call.returned = position
     if random.below(2) == 0 { call.returnedTime = random.below(1000) }
-    place += 1
+    position += 1
   }
 }

@@ -2,7 +2,7 @@ import HistoryAnalysis
 import Checkers
 import Testing
 
-/// A successful operation as two lines of Jepsen's `history.txt`.
+/// Formats a successful operation as two lines of Jepsen's `history.txt`.
 private func done(_ function: String, _ value: String) -> String {
   "0 :invoke :\(function) \(function == "read" ? "nil" : value)\n0 :ok :\(function) \(value)\n"
 }
@@ -14,6 +14,7 @@ extension Report {
 
 @Suite struct SetFullTests {
   private let added = done("add", "1") + done("add", "2")
+
   private func check(_ text: String, isLinearizable: Bool = false) throws -> Report {
     try SetFull(isLinearizable: isLinearizable).check(HistoryText.read(text))
   }
@@ -24,7 +25,7 @@ extension Report {
     #expect(report["attempted"] == 3 && report["stable"] == 2 && report["never-read"] == 1)
   }
 
-  @Test func `an acknowledged element that the last read lacks is lost`() throws {
+  @Test func `an acknowledged element missing from the last read is lost`() throws {
     let report = try check(added + done("read", "[1 2]") + done("read", "[2]"))
     #expect(report.verdict == .notOk && report.violations == ["lost"] && report["lost"] == 1)
     #expect(report.findings.first?.calls == [0, 3])
@@ -48,10 +49,10 @@ extension Report {
     #expect(report.verdict == .ok && report["never-read"] == 1)
   }
 
-  @Test func `the last read is the one that began last`() throws {
-    let slow = added + "1 :invoke :read nil\n"
-    #expect(try check(slow + done("read", "[1 2]") + "1 :ok :read [1]").verdict == .ok)
-    #expect(try check(slow + done("read", "[1]") + "1 :ok :read [1 2]").violations == ["lost"])
+  @Test func `the last read is the one that was invoked last`() throws {
+    let slowRead = added + "1 :invoke :read nil\n"
+    #expect(try check(slowRead + done("read", "[1 2]") + "1 :ok :read [1]").verdict == .ok)
+    #expect(try check(slowRead + done("read", "[1]") + "1 :ok :read [1 2]").violations == ["lost"])
   }
 
   @Test func `duplicates are violations, and elements that nobody added are reported`() throws {
@@ -60,17 +61,19 @@ extension Report {
     #expect(report.verdict == .ok && report.findings.map(\.name) == ["unexpected"])
   }
 
-  @Test func `the verdict is unknown without a stable element or without time`() throws {
+  @Test func `the verdict is unknown if no element is stable or the check times out`() throws {
     #expect(try check(added).verdict == .unknown)
     let history = try HistoryText.read(added + done("read", "[1 2]"))
-    let late = try SetFull(isLinearizable: false).check(history, within: Bounds(isTimeOver: { true }))
-    #expect(late.verdict == .unknown)
+    let timedOutReport = try SetFull(isLinearizable: false).check(
+      history, within: Bounds(isTimeOver: { true }))
+    #expect(timedOutReport.verdict == .unknown)
   }
 
-  @Test func `each key is a set of its own`() throws {
+  @Test func `each key is a separate set`() throws {
     let text = done("add", "[7 1]") + done("add", "[8 2]") + "0 :invoke :read [7 nil]\n0 :ok :read [7 [1]]\n"
-    let lost = "0 :invoke :read [8 nil]\n0 :ok :read [8 []]"
-    let report = try SetFull(isLinearizable: false).check(HistoryText.read(text + lost, independent: true))
+    let emptyRead = "0 :invoke :read [8 nil]\n0 :ok :read [8 []]"
+    let report = try SetFull(isLinearizable: false).check(
+      HistoryText.read(text + emptyRead, independent: true))
     #expect(report.violations == ["lost"] && report.findings.first?.key == .int(8) && report["stable"] == 1)
   }
 
@@ -97,7 +100,7 @@ extension Report {
     ("{0 100, 1 nil}", "nil-balance"), ("{0 95, 2 5}", "unexpected-key"),
     ("[\(Int.max) \(Int.max)]", "wrong-total"),
   ])
-  func `each wrong read is named`(_ balances: String, _ problem: String) throws {
+  func `each kind of invalid read is reported by name`(_ balances: String, _ problem: String) throws {
     let report = try check("[50 50]", balances, "[50 50]", balances)
     #expect(report.verdict == .notOk && report.violations == [problem])
     #expect(report.findings.first?.calls == [2, 4] && report["errors"] == 2)

@@ -3,7 +3,8 @@ import Checkers
 import Engine
 import Testing
 
-/// The sentence on a history of Jepsen lines, each `process type f value`.
+/// Checks a history written as `process type f value` lines, expects `verdict`, and returns the explanation
+/// of the first finding, or an empty string if there is none.
 private func sentence(
   _ model: ModelName, _ lines: String, verdict: Verdict = .notOk
 ) throws -> String {
@@ -19,20 +20,24 @@ private func sentence(
 
 @Suite struct LinearizabilityTests {
   @Test(arguments: [("[99]", Verdict.ok), ("[7 99]", .ok), ("[]", .notOk)])
-  func appendsToALogThatNobodyAnsweredOrSawCostNoSearch(_ read: String, _ verdict: Verdict) throws {
+  func `timed-out appends that no read observed add no search steps`(_ read: String, _ verdict: Verdict)
+    throws
+  {
     func line(_ process: Int, _ type: String, _ function: String, _ value: String) -> String {
       "{:process \(process), :type :\(type), :f :\(function), :value \(value)}\n"
     }
-    let lost = (1...20).map { line($0, "invoke", "append", "\($0)") + line($0, "info", "append", "\($0)") }
-    let answered =
+    let timeouts = (1...20).map {
+      line($0, "invoke", "append", "\($0)") + line($0, "info", "append", "\($0)")
+    }
+    let completedCalls =
       line(0, "invoke", "append", "99") + line(0, "ok", "append", "99") + line(0, "invoke", "read", "nil")
       + line(0, "ok", "read", read)
-    let history = try HistoryText.read(lost.joined() + answered)
+    let history = try HistoryText.read(timeouts.joined() + completedCalls)
     #expect(try Linearizability.check(history, model: .log, within: Bounds(steps: 100)).verdict == verdict)
   }
 
-  @Test func aStaleReadIsToldByTheWriteThatItMissed() throws {
-    let told = try sentence(
+  @Test func `a stale read is explained by the write it missed`() throws {
+    let message = try sentence(
       .register,
       """
       1 invoke write 1
@@ -43,12 +48,12 @@ private func sentence(
       2 ok read 1
       """)
     #expect(
-      told == "read -> 1 by process 2 started after write 2 by process 1 was acknowledged; "
+      message == "read -> 1 by process 2 started after write 2 by process 1 was acknowledged; "
         + "no order of the operations lets it see 1")
   }
 
-  @Test func aReadThatGoesBackIsToldByTheReadBeforeIt() throws {
-    let told = try sentence(
+  @Test func `a non-monotonic read is explained by the read before it`() throws {
+    let message = try sentence(
       .register,
       """
       1 invoke write 1
@@ -60,17 +65,17 @@ private func sentence(
       3 ok read 1
       """)
     #expect(
-      told == "read -> 1 by process 3 started after read -> 2 by process 2 had returned; "
+      message == "read -> 1 by process 3 started after read -> 2 by process 2 had returned; "
         + "no order of the operations lets it see 1")
   }
 
-  @Test func aValueFromNowhereIsToldAsSuch() throws {
-    let told = try sentence(.register, "1 invoke read nil\n1 ok read 7")
+  @Test func `a read of a value that was never written is reported as such`() throws {
+    let message = try sentence(.register, "1 invoke read nil\n1 ok read 7")
     #expect(
-      told == "read -> 7 by process 1 saw a value that nobody wrote")
+      message == "read -> 7 by process 1 saw a value that nobody wrote")
   }
 
-  @Test func aWriteWithoutAnAnswerMayTakeEffectLateOrNever() throws {
+  @Test func `a timed-out write may take effect late or never`() throws {
     let lines = """
       1 invoke write 1
       1 info write 1
@@ -83,7 +88,7 @@ private func sentence(
     _ = try sentence(.register, lines + "\n2 invoke read nil\n2 ok read nil")
   }
 
-  @Test func aFailedCompareAndSetSaysNothingToKnossosAndSomethingToEtcd() throws {
+  @Test func `a failed cas is ignored by the Knossos model but constrains the etcd model`() throws {
     let lines = """
       1 invoke write 1
       1 ok write 1
@@ -97,12 +102,12 @@ private func sentence(
         + "no order of the operations lets it fail")
   }
 
-  @Test func theFirstOperationMayBeTheImpossibleOne() throws {
+  @Test func `the very first operation can be the violation`() throws {
     _ = try sentence(.casRegister, "1 invoke cas [1 2]\n1 ok cas [1 2]")
   }
 
-  @Test func aQueueThatLosesItsOrderIsFound() throws {
-    let told = try sentence(
+  @Test func `a queue that reorders elements isn't linearizable`() throws {
+    let message = try sentence(
       .queue,
       """
       1 invoke enqueue 1
@@ -113,11 +118,11 @@ private func sentence(
       2 ok dequeue 2
       """)
     #expect(
-      told == "dequeue -> 2 by process 2 started after enqueue 2 by process 1 was acknowledged; "
+      message == "dequeue -> 2 by process 2 started after enqueue 2 by process 1 was acknowledged; "
         + "no order of the operations lets it take 2")
   }
 
-  @Test func twoHoldersOfALockAreFound() throws {
+  @Test func `a lock with two holders isn't linearizable`() throws {
     let lines = """
       1 invoke acquire nil
       1 ok acquire 1
@@ -128,7 +133,7 @@ private func sentence(
     #expect(try sentence(.fencedLock, lines).contains("lets it get the lock with 2"))
   }
 
-  @Test func aFencingNumberThatDoesNotGrowIsFound() throws {
+  @Test func `a fencing token that doesn't increase is a violation`() throws {
     _ = try sentence(
       .fencedLock,
       """
@@ -141,7 +146,7 @@ private func sentence(
       """)
   }
 
-  @Test func aSetThatForgetsAndACounterThatLosesAnAdditionAreFound() throws {
+  @Test func `a lost addition is detected in both sets and counters`() throws {
     let set = """
       1 invoke add 1
       1 ok add 1
@@ -160,16 +165,16 @@ private func sentence(
     #expect(try sentence(.counter, counter).hasSuffix("lets it see 2"))
   }
 
-  @Test func eachKeyIsLookedAtAloneAndTogetherTheyGiveTheSameVerdict() throws {
+  @Test func `checking keys separately or together gives the same verdict`() throws {
     var calls: [Call] = []
     for (index, key) in ["x", "y", "z"].enumerated() {
-      let written = Call(
+      let write = Call(
         process: index, "write", key: .text(key), input: .int(index), invoked: 4 * index,
         returned: 4 * index + 1)
       let read = Call(
         process: index, "read", key: .text(key), output: key == "y" ? .int(9) : .int(index),
         invoked: 4 * index + 2, returned: 4 * index + 3)
-      calls += [written, read]
+      calls += [write, read]
     }
     let history = History(calls, processes: ["c1", "c2", "c3"])
     for partitioned in [true, false] {
@@ -180,7 +185,7 @@ private func sentence(
     }
   }
 
-  @Test func anUnknownOperationIsRefusedWithTheNamesOfTheKnownOnes() throws {
+  @Test func `the error for an unknown operation lists the supported ones`() throws {
     let history = History(
       [Call(process: 0, "wirte", input: .int(1), invoked: 0, returned: 1)], processes: ["c1"])
     let error = #expect(throws: ModelError.self) { try Linearizability.check(history, model: .register) }

@@ -4,9 +4,9 @@ import Engine
 import Sampling
 import Testing
 
-/// Histories that are too long, or have too many timeouts, to try every order.
+/// Tests with histories that are too long, or have too many timeouts, for an exhaustive search.
 @Suite struct LongHistoryTests {
-  /// Operations of one client, one after another.
+  /// Returns a history in which a single client runs the operations sequentially.
   private func sequence(_ operations: [(function: String, input: Value, output: Value)]) -> History {
     let calls = operations.enumerated().map { index, operation in
       Call(
@@ -16,19 +16,19 @@ import Testing
     return History(calls, processes: ["c1"])
   }
 
-  /// A history like those of Jepsen's etcd test, from a correct register: five clients read, write and
-  /// compare-and-set five values. One operation in five times out, and may or may not take effect.
+  /// Generates a history of a correct register, modeled on Jepsen's etcd test: reads, writes and cas
+  /// operations on five values, up to five at a time. One in five times out and may or may not take effect.
   private func registerHistory(seed: UInt64) -> History {
     var random = Random(seed: seed, stream: "register")
-    var held = Value.none
+    var currentValue = Value.none
     let calls = (0..<80).map { index in
       let old = Value.int(Int(random.below(5)))
       let new = Value.int(Int(random.below(5)))
       let timesOut = random.below(5) == 0
       let takesEffect = !timesOut || random.below(2) == 0
-      // The operation takes effect just after it begins, and overlaps up to four later ones.
+      // The operation takes effect right after its invocation and overlaps up to four later ones.
       var call = Call(
-        process: index, "read", output: held, invoked: 2 * index,
+        process: index, "read", output: currentValue, invoked: 2 * index,
         returned: 2 * (index + Int(random.below(5))) + 1)
       switch random.below(3) {
       case 0:
@@ -41,8 +41,8 @@ import Testing
         call.output = .none
       default: break
       }
-      if call.function == "cas", held != old { call.outcome = .fail }
-      if call.function != "read", call.outcome == .ok, takesEffect { held = new }
+      if call.function == "cas", currentValue != old { call.outcome = .fail }
+      if call.function != "read", call.outcome == .ok, takesEffect { currentValue = new }
       if timesOut {
         call.outcome = .unknown
         call.output = .none
@@ -54,7 +54,7 @@ import Testing
   }
 
   @Test(.long, arguments: UInt64(0)..<10)
-  func `a correct register with many timeouts is ok, also after a round trip through text`(seed: UInt64)
+  func `a correct register with many timeouts passes after a round trip through text`(seed: UInt64)
     throws
   {
     let history = try HistoryText.read(registerHistory(seed: seed).text)
@@ -71,40 +71,45 @@ import Testing
     #expect(report.verdict == .notOk && report.findings.first?.calls.suffix(2) == [43, 44])
   }
 
-  @Test func `each bound makes the verdict unknown, and the report says which`() throws {
+  @Test func `hitting a bound makes the verdict unknown, and the report names the bound`() throws {
     let additions = (1...30).map { "\($0) :invoke :add \(1 << $0)\n" }.joined()
     let history = try HistoryText.read(additions + "0 :invoke :read nil\n0 :ok :read 1")
-    func obstacle(_ bounds: Bounds) throws -> String {
+    func unknownReason(_ bounds: Bounds) throws -> String {
       let report = try Linearizability.check(history, model: .counter, within: bounds)
       #expect(report.verdict == .unknown)
       return report.obstacle ?? ""
     }
-    #expect(try obstacle(Bounds(steps: 1_000)).contains("1000 steps"))
-    #expect(try obstacle(Bounds(memory: 1 << 20)).contains("1 MB"))
-    #expect(try obstacle(Bounds(isTimeOver: { true })).contains("time"))
+    #expect(try unknownReason(Bounds(steps: 1_000)).contains("1000 steps"))
+    #expect(try unknownReason(Bounds(memory: 1 << 20)).contains("1 MB"))
+    #expect(try unknownReason(Bounds(isTimeOver: { true })).contains("time"))
   }
 
-  @Test func `a search over large states watches the clock and counts their memory`() throws {
+  @Test func `a search over large states respects the time and memory bounds`() throws {
     let history = sequence((1...1_000).map { ("enqueue", .int($0), .none) })
-    let late = try Linearizability.check(history, model: .queue, within: Bounds(isTimeOver: { true }))
-    #expect(late.verdict == .unknown && late.steps < 100)
+    let timedOutReport = try Linearizability.check(
+      history, model: .queue, within: Bounds(isTimeOver: { true }))
+    #expect(timedOutReport.verdict == .unknown && timedOutReport.steps < 100)
     #expect(
       try Linearizability.check(history, model: .queue, within: Bounds(memory: 2 << 20)).verdict == .unknown)
   }
 
   @Test(arguments: [(ModelName.set, "add"), (.log, "append")], [20, 100, 300])
-  func `the element that a read lacks is the one to blame`(_ kind: (ModelName, String), _ count: Int) throws {
+  func `the explanation names the missing or unexpected element`(_ kind: (ModelName, String), _ count: Int)
+    throws
+  {
     let additions = (1...count).map { (kind.1, Value.int($0), Value.none) }
-    func finding(reading seen: [Int]) throws -> Finding {
-      let history = sequence(additions + [("read", .none, .list(seen.map(Value.int)))])
+    func finding(reading elements: [Int]) throws -> Finding {
+      let history = sequence(additions + [("read", .none, .list(elements.map(Value.int)))])
       return try #require(try Linearizability.check(history, model: kind.0).findings.first)
     }
-    let lost = try finding(reading: (1...count).filter { $0 != count / 2 })
-    #expect(lost.calls == [count / 2 - 1, count] && lost.sentence.hasPrefix("\(count / 2) is missing"))
+    let lostElement = try finding(reading: (1...count).filter { $0 != count / 2 })
+    #expect(
+      lostElement.calls == [count / 2 - 1, count] && lostElement.sentence.hasPrefix("\(count / 2) is missing")
+    )
     #expect(try finding(reading: Array(1...count) + [777]).sentence.contains("contains 777"))
   }
 
-  @Test(.long) func `no innocent operation is blamed when the reason is too hard to find`() throws {
+  @Test(.long) func `no unrelated operation is blamed when minimization gives up`() throws {
     let enqueues = (1...40).map { ("enqueue", Value.int($0), Value.none) }
     let dequeues = (1...40).filter { $0 != 20 }.map { ("dequeue", Value.none, Value.int($0)) }
     let history = sequence(enqueues + dequeues)
@@ -113,11 +118,11 @@ import Testing
     #expect(!finding.sentence.contains("enqueue 40") && !finding.calls.contains(39))
   }
 
-  @Test func `a set tells apart elements that print alike`() throws {
+  @Test func `a set distinguishes elements that have the same description`() throws {
     let number = Value.list([.int(1)])
     let text = Value.list([.text("1")])
-    for seen in [[number, text], [text, number]] {
-      let history = sequence([("add", number, .none), ("add", text, .none), ("read", .none, .list(seen))])
+    for elements in [[number, text], [text, number]] {
+      let history = sequence([("add", number, .none), ("add", text, .none), ("read", .none, .list(elements))])
       #expect(try Linearizability.check(history, model: .set).verdict == .ok)
     }
   }

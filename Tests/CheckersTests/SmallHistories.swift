@@ -1,56 +1,60 @@
 import Checkers
 import Engine
 
-/// Every history of a few operations by three clients, each once up to the order of calls that begin, or end,
-/// next to each other.
+/// Enumerates every history of a given size with up to three concurrent clients. Histories that differ only
+/// in the order of adjacent invocations, or of adjacent responses, are generated once.
 struct SmallHistories {
-  /// What may be asked and answered, without clients and places.
+  /// Templates for the calls to choose from. Their processes and positions are ignored.
   let actions: [Call]
+
   let size: Int
   let clients = 3
 
-  /// Calls `body` with each history that has exactly `size` operations; or, of the beginnings that lack two,
-  /// with all that go on from every so manieth.
+  /// Calls `body` with each history of exactly `size` operations.
+  ///
+  /// - Parameter stride: The sampling interval. Only every `stride`th prefix of `size - 2` operations is
+  ///   extended.
   func forEach(stride: Int = 1, _ body: (History) throws -> Void) rethrows {
     var calls: [(action: Int, process: Int, invoked: Int, returned: Int?)] = []
-    var place = 0
-    var number = 0
-    func extend(lastBegun: Int, lastEnded: Int) throws {
+    var position = 0
+    var prefixCount = 0
+    func extend(firstAction: Int, lastReturned: Int) throws {
       if calls.count == size - 2, calls.last?.returned == nil {
-        number += 1
-        if number % stride != 0 { return }
+        prefixCount += 1
+        if prefixCount % stride != 0 { return }
       }
       if calls.count == size { try body(history(calls)) }
-      let open = calls.indices.filter { calls[$0].returned == nil }
-      if calls.count < size, open.count < clients {
-        let free = (0..<clients).first { client in !open.contains { calls[$0].process == client } } ?? 0
-        for action in lastBegun..<actions.count {
-          calls.append((action, free, place, nil))
-          place += 1
-          try extend(lastBegun: action, lastEnded: -1)
-          place -= 1
+      let pendingCalls = calls.indices.filter { calls[$0].returned == nil }
+      if calls.count < size, pendingCalls.count < clients {
+        let idleClient =
+          (0..<clients).first { client in !pendingCalls.contains { calls[$0].process == client } } ?? 0
+        for action in firstAction..<actions.count {
+          calls.append((action, idleClient, position, nil))
+          position += 1
+          try extend(firstAction: action, lastReturned: -1)
+          position -= 1
           calls.removeLast()
         }
       }
-      for call in open where call > lastEnded {
-        calls[call].returned = place
-        place += 1
-        try extend(lastBegun: 0, lastEnded: call)
-        place -= 1
+      for call in pendingCalls where call > lastReturned {
+        calls[call].returned = position
+        position += 1
+        try extend(firstAction: 0, lastReturned: call)
+        position -= 1
         calls[call].returned = nil
       }
     }
-    try extend(lastBegun: 0, lastEnded: -1)
+    try extend(firstAction: 0, lastReturned: -1)
   }
 
   private func history(_ calls: [(action: Int, process: Int, invoked: Int, returned: Int?)]) -> History {
     History(
-      calls.map { item in
-        var call = actions[item.action]
-        call.process = item.process
-        call.invoked = item.invoked
-        call.returned = item.returned
-        if item.returned == nil {
+      calls.map { entry in
+        var call = actions[entry.action]
+        call.process = entry.process
+        call.invoked = entry.invoked
+        call.returned = entry.returned
+        if entry.returned == nil {
           call.outcome = .unknown
           call.output = .none
         }
@@ -58,7 +62,7 @@ struct SmallHistories {
       }, processes: ["c1", "c2", "c3"])
   }
 
-  /// The actions over two values that tell the rules of a model apart.
+  /// Returns a small set of calls, using just two values, that exercises all of a model's rules.
   static func actions(of model: ModelName) -> [Call] {
     let one = Value.int(1)
     let two = Value.int(2)
@@ -69,16 +73,17 @@ struct SmallHistories {
         process: 0, function, input: input, output: output, outcome: fails ? .fail : .ok, invoked: 0,
         returned: 0)
     }
-    let register =
+    let registerCalls =
       [call("write", one), call("write", two)] + [.none, one, two].map { call("read", .none, $0) }
     switch model {
-    case .register: return register
-    case .casRegister: return register + [call("cas", .list([one, two])), call("cas", .list([two, one]))]
+    case .register: return registerCalls
+    case .casRegister:
+      return registerCalls + [call("cas", .list([one, two])), call("cas", .list([two, one]))]
     case .etcdRegister:
-      return register + [call("cas", .list([one, two])), call("cas", .list([one, two]), fails: true)]
+      return registerCalls + [call("cas", .list([one, two])), call("cas", .list([one, two]), fails: true)]
     case .kvAppend:
-      let texts = [call("append", .text("a")), call("append", .text("b")), call("put", .text("a"))]
-      return texts + ["", "a", "ab"].map { call("get", .none, .text($0)) }
+      let writes = [call("append", .text("a")), call("append", .text("b")), call("put", .text("a"))]
+      return writes + ["", "a", "ab"].map { call("get", .none, .text($0)) }
     case .queue:
       return [call("enqueue", one), call("enqueue", two)]
         + [.none, one, two].map { call("dequeue", .none, $0) }

@@ -2,27 +2,35 @@ import HistoryAnalysis
 import Checkers
 import Engine
 
-/// A store that runs the transactions of a few clients, one step of one client at a time by chance, and
-/// isolates them as well as it is told; what they saw is the history.
+/// A toy database that generates histories by randomly interleaving the transactions of a few clients under a
+/// given isolation mode.
 struct TransactionStore {
+  /// The store's concurrency control.
   enum Isolation: String {
-    /// All of a transaction in one step, between its begin and its end.
+    /// Each transaction runs atomically, at some point between its invocation and its response.
     case strict
-    /// Reads what was committed when it began, and fails where another has committed a write to the same key
-    /// since.
+
+    /// A transaction reads from a snapshot taken when it starts, and aborts if another has since committed a
+    /// write to a key that it also writes.
     case snapshot
-    /// Locks what it writes until its end, and fails where another has the lock; reads what is committed, or
-    /// what is there.
-    case committed, uncommitted
+
+    /// A transaction holds write locks until it ends and aborts on a lock conflict. Reads see committed data.
+    case committed
+
+    /// Like `committed`, but reads also see uncommitted writes.
+    case uncommitted
   }
 
+  /// A transaction in progress.
   private struct Running {
     var call: Int
     var steps: [(isWrite: Bool, key: Int, value: Value)]
     var answers: [Value] = []
-    /// What it sees of each key where it has a copy of its own.
+
+    /// The transaction's private copy of each key, or nil where it reads the shared data.
     var own: [[Value]?]
-    /// How long each list was when it first saw it.
+
+    /// The length of each key's list at the time of the snapshot or the transaction's first write to it.
     var lengths: [Int?]
   }
 
@@ -37,7 +45,7 @@ struct TransactionStore {
   private var places = 0
   private var values = 0
 
-  /// The history of a seed.
+  /// Runs a random workload and returns its history. The same seed always gives the same history.
   static func run(
     _ kind: Transactions.Kind, _ isolation: Isolation, seed: UInt64, transactions: Int = 24, keys: Int = 3,
     clients: Int = 3
@@ -73,10 +81,10 @@ struct TransactionStore {
         isWrite: random.below(2) == 0, key: Int(random.below(Int64(data.count))), value: Value.int(values)
       )
     }
-    let sees = isolation == .snapshot
+    let usesSnapshot = isolation == .snapshot
     running[client] = Running(
-      call: history.calls.count, steps: steps, own: sees ? data : data.map { _ in nil },
-      lengths: data.map { sees ? $0.count : nil })
+      call: history.calls.count, steps: steps, own: usesSnapshot ? data : data.map { _ in nil },
+      lengths: data.map { usesSnapshot ? $0.count : nil })
     history.calls.append(
       Call(
         process: processes[client], "txn", input: .list(steps.map { operation($0, nil) }), outcome: .unknown,
@@ -84,77 +92,81 @@ struct TransactionStore {
     places += 1
   }
 
-  private func operation(_ step: (isWrite: Bool, key: Int, value: Value), _ seen: Value?) -> Value {
-    let write = kind == .listAppend ? "append" : "w"
+  private func operation(_ step: (isWrite: Bool, key: Int, value: Value), _ readValue: Value?) -> Value {
+    let writeFunction = kind == .listAppend ? "append" : "w"
     return .list([
-      .text(step.isWrite ? write : "r"),
+      .text(step.isWrite ? writeFunction : "r"),
       .text(["x", "y", "z"][step.key % 3] + (step.key > 2 ? "\(step.key)" : "")),
-      step.isWrite ? step.value : seen ?? .none,
+      step.isWrite ? step.value : readValue ?? .none,
     ])
   }
 
   private mutating func proceed(_ client: Int) {
-    guard var now = running[client] else { return }
-    var isDoomed = false
+    guard var transaction = running[client] else { return }
+    var mustAbort = false
     repeat {
-      guard now.answers.count < now.steps.count else { break }
-      isDoomed = !take(&now, client)
-    } while isolation == .strict && !isDoomed
-    running[client] = now
-    if isDoomed {
+      guard transaction.answers.count < transaction.steps.count else { break }
+      mustAbort = !take(&transaction, client)
+    } while isolation == .strict && !mustAbort
+    running[client] = transaction
+    if mustAbort {
       end(client, commits: false)
-    } else if now.answers.count == now.steps.count, isolation == .strict || random.below(2) == 0 {
+    } else if transaction.answers.count == transaction.steps.count,
+      isolation == .strict || random.below(2) == 0
+    {
       end(client, commits: random.below(10) > 0)
     }
   }
 
-  /// One operation; false where the transaction cannot go on.
-  private mutating func take(_ now: inout Running, _ client: Int) -> Bool {
-    let step = now.steps[now.answers.count]
+  /// Executes the transaction's next operation. Returns false if the transaction has to abort.
+  private mutating func take(_ transaction: inout Running, _ client: Int) -> Bool {
+    let step = transaction.steps[transaction.answers.count]
     let key = step.key
     guard step.isWrite else {
-      let list = now.own[key] ?? data[key]
-      now.answers.append(operation(step, kind == .listAppend ? .list(list) : list.last ?? .none))
+      let list = transaction.own[key] ?? data[key]
+      transaction.answers.append(operation(step, kind == .listAppend ? .list(list) : list.last ?? .none))
       return true
     }
     if isolation == .committed || isolation == .uncommitted {
       guard locks[key] ?? client == client else { return false }
       locks[key] = client
     }
-    if now.lengths[key] == nil { now.lengths[key] = data[key].count }
+    if transaction.lengths[key] == nil { transaction.lengths[key] = data[key].count }
     if isolation == .uncommitted {
       data[key].append(step.value)
     } else {
-      now.own[key] = (now.own[key] ?? data[key]) + [step.value]
+      transaction.own[key] = (transaction.own[key] ?? data[key]) + [step.value]
     }
-    now.answers.append(operation(step, nil))
+    transaction.answers.append(operation(step, nil))
     return true
   }
 
   private mutating func end(_ client: Int, commits: Bool) {
-    guard let now = running[client] else { return }
-    let written = data.indices.filter { key in
-      now.steps.prefix(now.answers.count).contains { $0.isWrite && $0.key == key }
+    guard let transaction = running[client] else { return }
+    let writtenKeys = data.indices.filter { key in
+      transaction.steps.prefix(transaction.answers.count).contains { $0.isWrite && $0.key == key }
     }
     let commits =
-      commits && (isolation != .snapshot || written.allSatisfy { data[$0].count == now.lengths[$0] })
-    for key in written {
-      if commits, let own = now.own[key] { data[key] = own }
+      commits
+      && (isolation != .snapshot || writtenKeys.allSatisfy { data[$0].count == transaction.lengths[$0] })
+    for key in writtenKeys {
+      if commits, let copy = transaction.own[key] { data[key] = copy }
       if !commits, isolation == .uncommitted {
-        data[key].removeLast(data[key].count - (now.lengths[key] ?? 0))
+        data[key].removeLast(data[key].count - (transaction.lengths[key] ?? 0))
       }
     }
     for key in data.indices where locks[key] == client { locks[key] = nil }
     running[client] = nil
-    // Who sees what is not committed cannot know that the unanswered has failed.
+    // Sometimes drop the response, but never for an abort under dirty reads: the checker couldn't tell that
+    // the transaction had failed.
     if random.below(8) == 0, commits || isolation != .uncommitted {
       processes[client] = history.processes.count
       history.processes.append("c\(processes[client])")
       return
     }
-    history.calls[now.call].outcome = commits ? .ok : .fail
-    history.calls[now.call].output = commits ? .list(now.answers) : .none
-    history.calls[now.call].returned = places
+    history.calls[transaction.call].outcome = commits ? .ok : .fail
+    history.calls[transaction.call].output = commits ? .list(transaction.answers) : .none
+    history.calls[transaction.call].returned = places
     places += 1
   }
 }

@@ -3,25 +3,33 @@ import Checkers
 import Engine
 import Testing
 
-/// A history with an anomaly, all that is found in it, worst first, and the levels that allow all of that.
+/// A history that was written to contain a specific anomaly.
 struct Planted: Sendable, CustomTestStringConvertible {
+  /// The anomalies that the checker should find, most severe first.
   let names: [String]
+
+  /// The isolation levels that allow all of those anomalies.
   let allowing: [IsolationLevel]
+
   let kind: Transactions.Kind
   let text: String
-  init(_ kind: Transactions.Kind, _ names: [String], _ allowing: [IsolationLevel], _ text: String) {
+
+  init(_ kind: Transactions.Kind, _ names: [String], _ levels: [IsolationLevel], _ text: String) {
     self.kind = kind
     self.names = names
-    self.allowing = allowing
+    self.allowing = levels
     self.text = text
   }
+
   var testDescription: String { "\(kind.rawValue) \(names): \(text)" }
 
   private static let dirty: [IsolationLevel] = [.readUncommitted]
   private static let committed = dirty + [.readCommitted]
   private static let view = committed + [.consistentView]
+
   private static let sessionless =
     view + [.repeatableRead, .snapshotIsolation, .serializable]
+
   private static let untimed = sessionless + [.strongSessionSerializable]
 
   static let lists: [Planted] = [
@@ -53,6 +61,7 @@ struct Planted: Sendable, CustomTestStringConvertible {
       .listAppend, ["G-nonadjacent-realtime"], untimed, "b: rx rw1; a 1-2: ax1; d 3-4: ry; c: ay1 aw1"),
     .init(.listAppend, ["G2-item-realtime"], untimed, "a 1-2: ay1; d 3-4: rx; b: ax1 ry"),
   ]
+
   static let registers: [Planted] = [
     .init(.register, ["garbage-read"], [], "a: wy1; b: ry1; c: rx7"),
     .init(.register, ["dirty-update", "G1a"], dirty, "a!: wx1; b: rx1 wx2; c: rx2"),
@@ -85,25 +94,26 @@ struct Planted: Sendable, CustomTestStringConvertible {
 
 @Suite struct PlantedAnomalies {
   @Test(arguments: Planted.lists + Planted.registers)
-  func everyAnomalyIsFoundAndNamedAtTheLevelsThatProscribeIt(_ planted: Planted) throws {
-    let timeline = TransactionTimeline(planted.kind, planted.text)
+  func `every anomaly is reported, and fails exactly the levels that proscribe it`(_ example: Planted) throws
+  {
+    let timeline = TransactionTimeline(example.kind, example.text)
     for level in IsolationLevel.allCases {
       let report = try timeline.check(level)
-      #expect(report.verdict == (planted.allowing.contains(level) ? .ok : .notOk), "\(level)")
+      #expect(report.verdict == (example.allowing.contains(level) ? .ok : .notOk), "\(level)")
       #expect(report.flaws(in: timeline.history) == [])
       let names = report.findings.filter { !$0.isAllowed }.map(\.name)
-      #expect(names.allSatisfy(planted.names.contains), "\(level): \(names)")
-      #expect(Set(report.findings.map(\.name)) == Set(planted.names), "\(level)")
+      #expect(names.allSatisfy(example.names.contains), "\(level): \(names)")
+      #expect(Set(report.findings.map(\.name)) == Set(example.names), "\(level)")
     }
-    #expect(try timeline.check().findings.map(\.name) == planted.names)
+    #expect(try timeline.check().findings.map(\.name) == example.names)
   }
 
-  @Test func eachAnomalyIsPlantedSomewhere() {
-    let planted = Set((Planted.lists + Planted.registers).flatMap(\.names))
-    #expect(planted == Set(Anomaly.allCases.map(\.rawValue)))
+  @Test func `every anomaly has an example`() {
+    let coveredNames = Set((Planted.lists + Planted.registers).flatMap(\.names))
+    #expect(coveredNames == Set(Anomaly.allCases.map(\.rawValue)))
   }
 
-  @Test func aShorterCycleIsPreferred() throws {
+  @Test func `the shorter of two cycles is reported`() throws {
     let report = try TransactionTimeline(
       .listAppend, "a: ax1 rz1; b: ay1 rx1; c: az1 ry1; d: ap1 rq1; e: aq1 rp1"
     ).check()
@@ -111,31 +121,31 @@ struct Planted: Sendable, CustomTestStringConvertible {
     #expect(finding.name == "G1c" && finding.calls == [3, 4])
   }
 
-  @Test func whatNobodyAnsweredCountsWhereItWasSeen() throws {
-    let seen = TransactionTimeline(.listAppend, "a?: ax1 ay1; b: rx1 ry")
-    #expect(try seen.check().findings.map(\.name) == ["G-single"])
-    let unseen = TransactionTimeline(.listAppend, "a?: ax1 ay1; b: rx ry; c: az1; d: rz1")
-    #expect(try unseen.check() == Report(.ok))
-    // It may have happened after what came later, so that it precedes nothing.
-    let late = TransactionTimeline(.listAppend, "a 1?: ax1; b 3-4: rx; c 5-6: rx1")
-    #expect(try late.check() == Report(.ok))
+  @Test func `a timed-out transaction counts only if its writes were observed`() throws {
+    let observedWrite = TransactionTimeline(.listAppend, "a?: ax1 ay1; b: rx1 ry")
+    #expect(try observedWrite.check().findings.map(\.name) == ["G-single"])
+    let unobservedWrite = TransactionTimeline(.listAppend, "a?: ax1 ay1; b: rx ry; c: az1; d: rz1")
+    #expect(try unobservedWrite.check() == Report(.ok))
+    // A timed-out transaction may commit arbitrarily late, so it precedes nothing in real time.
+    let lateWrite = TransactionTimeline(.listAppend, "a 1?: ax1; b 3-4: rx; c 5-6: rx1")
+    #expect(try lateWrite.check() == Report(.ok))
   }
 
-  @Test func whatFailedLeavesNoTrace() throws {
+  @Test func `a failed transaction is ignored`() throws {
     let history = TransactionTimeline(.listAppend, "a 1-2: ax1; b 3-4!: ax2; c 5-6: rx1; d 7-8: ax3; e: rx13")
     #expect(try history.check() == Report(.ok))
   }
 
-  @Test func withoutDependenciesNothingIsKnown() throws {
+  @Test func `the verdict is unknown if there are no dependencies`() throws {
     let report = try TransactionTimeline(.listAppend, "a: ax1; b: ay1").check()
     #expect(report.verdict == .unknown)
     #expect(report.obstacle == "No transaction depends on another, so there's nothing to check.")
   }
 
-  @Test func whereTheTimeIsOverNothingIsKnown() throws {
-    let skew = TransactionTimeline(.listAppend, "a: rx ay1; b: ry ax1")
+  @Test func `the verdict is unknown if the check times out`() throws {
+    let writeSkew = TransactionTimeline(.listAppend, "a: rx ay1; b: ry ax1")
     let report = try Transactions.check(
-      skew.history, as: .listAppend, proscribing: .serializable, within: Bounds(isTimeOver: { true }))
+      writeSkew.history, as: .listAppend, proscribing: .serializable, within: Bounds(isTimeOver: { true }))
     #expect(report.verdict == .unknown)
     #expect(report.obstacle == "The search for cycles timed out.")
   }

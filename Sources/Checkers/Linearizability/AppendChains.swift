@@ -1,38 +1,48 @@
 import Engine
 
-/// Tells from the texts that were read which write followed which, for a key with `put` and `append`.
+/// Infers the order of writes from the strings that reads returned, for a key with `put` and `append`.
 ///
-/// If a text was put or appended only once, then a text that ends with it shows where it stood: behind the
-/// rest of that text, which an earlier write left there, and so on back to a put or to the first text. So an
-/// append that was seen is like a compare-and-set, and `ValueClusters` can judge it. This finds most
-/// violations at once, but it does not prove that there is none.
+/// If a string was appended only once, any value that ends with it reveals the value before that append, and
+/// so on back to a put or the initial value. An observed append therefore behaves like a compare-and-set,
+/// which `ValueClusters` can check. This finds most violations quickly, but it can't prove that there are
+/// none.
 struct AppendChains {
-  /// What a write found and left behind. `before` is nil for a put, and where the text before is not certain.
+  /// The values before and after a write. `before` is nil for a put, or if the earlier value is ambiguous.
   struct Link {
     var before: String?
     var after: String
   }
 
-  /// The links of the writes that were seen, by the index of the write.
+  /// The link for each observed write, keyed by its index in `History.calls`.
   private(set) var links: [Int: Link] = [:]
-  /// Reads that cannot be right, whatever the times are, or an acknowledged write that a later read lacks.
+
+  /// The first violation found: reads that are impossible regardless of timing, or a lost write.
   private(set) var violation: RegisterViolation?
 
   private let history: History
   private let initial: String
-  /// Whether the first text never comes back.
+
+  /// Whether the key never returns to its initial value, because no put stores it again.
   private var isInitialUnique = true
-  /// The writes by their text; -1 stands for several writes with the same text.
+
+  /// Maps each written string to its write, or to `multipleWriters` if it was written more than once.
   private var writers: [String: Int] = [:]
+
+  /// The distinct lengths of the written strings, in UTF-8 bytes.
   private var lengths: [Int] = []
-  /// For each text: the read that shows it, and the write that followed it with the read that shows that.
+
+  /// Maps each value that the key is known to have held to the read that revealed it.
   private var readers: [String: Int] = [:]
+
+  /// Maps each value to the append that followed it and the read that revealed that append.
   private var successors: [String: (write: Int, read: Int)] = [:]
 
-  /// More operations on one key are left to the search, because all their texts take too much memory.
+  /// Longer subhistories are left to the search, because storing all their values takes too much memory.
   private static var mostCalls: Int { 2_000 }
 
-  /// - Parameter calls: the operations on one key, as indices of `History.calls`.
+  private static var multipleWriters: Int { -1 }
+
+  /// - Parameter calls: The operations on one key, as indices into `History.calls`.
   init(_ calls: [Int], of history: History, initial: String) {
     self.history = history
     self.initial = initial
@@ -43,96 +53,98 @@ struct AppendChains {
       let text = history.calls[write].input.text
       if text == initial, history.calls[write].function == "put" { isInitialUnique = false }
       if text.isEmpty { continue }
-      writers[text] = writers[text] == nil ? write : -1
+      writers[text] = writers[text] == nil ? write : Self.multipleWriters
       if !lengths.contains(text.utf8.count) { lengths.append(text.utf8.count) }
     }
     for read in reads where violation == nil { follow(history.calls[read].output.text, read) }
     for read in reads where violation == nil { findLost(read, among: writes) }
   }
 
-  /// Whether a text was there during one stretch of time only.
+  /// Returns whether the key held this value for only one contiguous interval.
   func isUnique(_ text: String) -> Bool {
     text == initial ? isInitialUnique : readers[text] != nil && writer(of: text).isCertain
   }
 
+  /// The result of looking up which write produced a value.
   private enum Writer {
     case one(Int), none, unclear
     var isCertain: Bool { if case .one = self { true } else { false } }
   }
 
-  /// The write that left a text: the only one whose text is its end, or for a put all of it.
+  /// Finds the write that produced a value: an append of one of its suffixes, or a put of the whole value.
   private func writer(of text: String) -> Writer {
     let bytes = text.utf8
-    var found = Writer.none
+    var match = Writer.none
     for length in lengths where length <= bytes.count {
-      let end = String(decoding: bytes.suffix(length), as: UTF8.self)
-      guard let write = writers[end] else { continue }
-      if write < 0 { return .unclear }
+      let suffix = String(decoding: bytes.suffix(length), as: UTF8.self)
+      guard let write = writers[suffix] else { continue }
+      if write == Self.multipleWriters { return .unclear }
       if history.calls[write].function == "put", length < bytes.count { continue }
-      guard case .none = found else { return .unclear }
-      found = .one(write)
+      guard case .none = match else { return .unclear }
+      match = .one(write)
     }
-    return found
+    return match
   }
 
-  /// Follows a text back to texts that are known.
-  private mutating func follow(_ seen: String, _ read: Int) {
-    var text = seen
+  /// Traces a value that was read back through its appends, until it reaches one that's already been traced.
+  private mutating func follow(_ value: String, _ read: Int) {
+    var text = value
     while text != initial, readers[text] == nil {
       readers[text] = read
       guard case .one(let write) = writer(of: text) else {
-        // Without an initial text, some write must have left this one.
+        // If the key starts out empty, some write must have produced this value.
         if case .none = writer(of: text), initial.isEmpty { violation = .thinAir(read: read) }
         return
       }
       if let link = links[write] {
-        // One write cannot have left two texts.
+        // One write can't have produced two different values.
         violation = .incompatible(read: read, other: readers[link.after] ?? read)
         return
       }
       links[write] = Link(after: text)
       let length = history.calls[write].input.text.utf8.count
       if history.calls[write].function == "put" { return }
-      let before = String(decoding: text.utf8.dropLast(length), as: UTF8.self)
-      guard before == initial ? isInitialUnique : writer(of: before).isCertain else { return }
-      links[write]?.before = before
-      if let other = successors[before] {
-        // A text that was there once cannot have been followed by two writes.
+      let previousText = String(decoding: text.utf8.dropLast(length), as: UTF8.self)
+      guard previousText == initial ? isInitialUnique : writer(of: previousText).isCertain else { return }
+      links[write]?.before = previousText
+      if let other = successors[previousText] {
+        // A value that existed only once can't have been followed by two different appends.
         violation = .incompatible(read: read, other: other.read)
         return
       }
-      successors[before] = (write, read)
-      text = before
+      successors[previousText] = (write, read)
+      text = previousText
     }
   }
 
-  /// Looks for a write that was acknowledged before a read began, and that the read lacks.
+  /// Looks for a write that's missing from a read even though it was acknowledged before the read started.
   private mutating func findLost(_ read: Int, among writes: [Int]) {
     var chain: Set<Int> = []
     var text = history.calls[read].output.text
-    var begin = Int.min
+    var putResponse = Int.min
     while text != initial {
       guard case .one(let write) = writer(of: text), let link = links[write] else { return }
       chain.insert(write)
       if history.calls[write].function == "put" {
-        // What came before the put is gone.
-        begin = history.calls[write].returned ?? .max
+        // The put overwrote everything before it.
+        putResponse = history.calls[write].returned ?? .max
         break
       }
-      guard let before = link.before else { return }
-      text = before
+      guard let previousText = link.before else { return }
+      text = previousText
     }
     guard text != initial || isInitialUnique else { return }
-    let lost = writes.first { write in
+    let lostWrite = writes.first { write in
       let call = history.calls[write]
-      return !chain.contains(write) && call.outcome == .ok && !call.input.text.isEmpty && call.invoked > begin
+      return !chain.contains(write) && call.outcome == .ok && !call.input.text.isEmpty
+        && call.invoked > putResponse
         && call.precedes(history.calls[read])
     }
-    if let lost { violation = .lost(read: read, write: lost) }
+    if let lostWrite { violation = .lost(read: read, write: lostWrite) }
   }
 }
 
 extension Value {
-  /// The text of a text, and an empty one for nil.
+  /// The string if this is a text value, and an empty string otherwise.
   var text: String { if case .text(let text) = self { text } else { "" } }
 }

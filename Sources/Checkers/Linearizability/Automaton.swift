@@ -1,28 +1,32 @@
-/// A state machine whose states and actions are integers. Its initial state is 0.
+/// A state machine with integer states and actions, starting in state 0.
 ///
-/// A search therefore copies and compares only integers, and is compiled once for all models.
+/// This lets the search copy and compare plain integers, and it's compiled only once for all models.
 protocol Automaton: Sendable {
-  /// The state after an action, or -1 when the action is impossible in this state.
+  /// Returns the state after an action, or -1 if the action is impossible in `state`.
   mutating func next(_ state: Int32, _ action: Int32) -> Int32
-  /// The memory that it uses, in bytes.
+
+  /// The automaton's approximate memory use, in bytes.
   var bytes: Int { get }
 }
 
-/// A cache of state transitions.
+/// A cache of an automaton's transitions.
 ///
-/// Transitions are pure, so each is computed once and then looked up. The states that appear first have rows
-/// in a table, and the rest is in a hash table.
+/// Transitions are pure, so each is computed only once. The earliest states get rows in a dense table, and
+/// the rest overflow into a hash table.
 struct Steps {
   private var automaton: any Automaton
   private let actionCount: Int
   private var states = 1
   private var rows: [Int32]
   private var rest = StepTable()
-  /// The number of transitions that weren't in the cache.
+
+  /// The number of cache misses so far.
   private(set) var computed = 0
-  /// Marks a transition that is not computed yet.
+
+  /// The sentinel for a transition that hasn't been computed yet.
   private static var unmade: Int32 { -2 }
-  /// The maximum number of entries in `rows`, which then take 16 MB.
+
+  /// The maximum size of the dense table, equivalent to 16 MB.
   private static var mostEntries: Int { 1 << 22 }
 
   init(_ model: any NumberedModel) {
@@ -30,7 +34,8 @@ struct Steps {
     actionCount = model.actionCount
     rows = Array(repeating: Self.unmade, count: actionCount)
   }
-  /// A product automaton caches the transitions of its parts, so this cache stays empty.
+
+  /// Wraps a product automaton without caching anything, because its components have their own caches.
   init(_ product: ProductAutomaton) {
     automaton = product
     actionCount = 0
@@ -41,31 +46,31 @@ struct Steps {
   mutating func next(_ state: Int32, _ action: Int32) -> Int32 {
     let index = Int(state) * actionCount + Int(action)
     if index < rows.count {
-      let known = rows[index]
-      return known == Self.unmade ? make(state, action, index) : known
+      let cachedState = rows[index]
+      return cachedState == Self.unmade ? make(state, action, index) : cachedState
     }
     return rest[state, action] ?? make(state, action, index)
   }
 
   private mutating func make(_ state: Int32, _ action: Int32, _ index: Int) -> Int32 {
-    let after = automaton.next(state, action)
+    let newState = automaton.next(state, action)
     computed += 1
-    if actionCount == 0 { return after }
-    if index < rows.count { rows[index] = after } else { rest[state, action] = after }
-    if Int(after) == states {
+    if actionCount == 0 { return newState }
+    if index < rows.count { rows[index] = newState } else { rest[state, action] = newState }
+    if Int(newState) == states {
       if rows.count + actionCount <= Self.mostEntries, rows.count == states * actionCount {
         rows.append(contentsOf: repeatElement(Self.unmade, count: actionCount))
       }
       states += 1
     }
-    return after
+    return newState
   }
 
   var bytes: Int { rows.count * 4 + rest.bytes + automaton.bytes }
 }
 
-/// A hash table from a state and an action to the next state. It uses open addressing, its size is a power of
-/// two, and at most half of it is full.
+/// An open-addressing hash table that maps a state and an action to the next state. Its capacity is a power
+/// of two, and it's never more than half full.
 private struct StepTable {
   private var keys: [UInt64] = []
   private var values: [Int32] = []
@@ -76,52 +81,62 @@ private struct StepTable {
   subscript(state: Int32, action: Int32) -> Int32? {
     get {
       if keys.isEmpty { return nil }
-      let place = place(of: Self.key(state, action))
-      return keys[place] == Self.free ? nil : values[place]
+      let index = place(of: Self.key(state, action))
+      return keys[index] == Self.free ? nil : values[index]
     }
     set {
       guard let newValue else { return }
       if 2 * (count + 1) > keys.count { grow() }
       let key = Self.key(state, action)
-      let place = place(of: key)
-      if keys[place] == Self.free { count += 1 }
-      keys[place] = key
-      values[place] = newValue
+      let index = place(of: key)
+      if keys[index] == Self.free { count += 1 }
+      keys[index] = key
+      values[index] = newValue
     }
   }
+
   private static func key(_ state: Int32, _ action: Int32) -> UInt64 {
     UInt64(UInt32(bitPattern: state)) << 32 | UInt64(UInt32(bitPattern: action))
   }
+
+  /// Returns the slot that holds `key`, or the empty slot where it belongs.
   private func place(of key: UInt64) -> Int {
-    var place = Int(truncatingIfNeeded: scrambled(key)) & (keys.count - 1)
-    while keys[place] != Self.free, keys[place] != key { place = (place + 1) & (keys.count - 1) }
-    return place
+    var slot = Int(truncatingIfNeeded: scrambled(key)) & (keys.count - 1)
+    while keys[slot] != Self.free, keys[slot] != key { slot = (slot + 1) & (keys.count - 1) }
+    return slot
   }
+
   private mutating func grow() {
-    let old = zip(keys, values)
+    let oldEntries = zip(keys, values)
     let size = max(1_024, keys.count * 2)
     keys = Array(repeating: Self.free, count: size)
     values = Array(repeating: 0, count: size)
-    for (key, value) in old where key != Self.free {
-      let place = place(of: key)
-      keys[place] = key
-      values[place] = value
+    for (key, value) in oldEntries where key != Self.free {
+      let index = place(of: key)
+      keys[index] = key
+      values[index] = value
     }
   }
 }
 
-/// Several objects as one automaton. An action changes the state of one object only.
+/// Combines several objects into one automaton. Each action affects exactly one of them.
 struct ProductAutomaton: Automaton {
   private var parts: [Steps]
-  /// For each action: its object, and its number in that object.
-  private let actions: [(part: Int32, action: Int32)]
-  /// One row for each state of the whole: the states of all objects. `hashes` has the hash of each row.
+
+  /// Maps each action to the component it affects and that component's own action number.
+  private let actions: [(component: Int32, action: Int32)]
+
+  /// One row per combined state, holding the state of every component. Stored in row-major order.
   private var rows: [Int32]
+
+  /// The hash of each row.
   private var hashes: [UInt64]
+
+  /// An open-addressing hash table of row numbers, with -1 for an empty slot.
   private var places: [Int32]
 
-  init(_ parts: [Steps], actions: [(part: Int32, action: Int32)]) {
-    self.parts = parts
+  init(_ components: [Steps], actions: [(component: Int32, action: Int32)]) {
+    self.parts = components
     self.actions = actions
     rows = Array(repeating: 0, count: parts.count)
     hashes = [parts.indices.reduce(0) { $0 ^ Self.hash($1, 0) }]
@@ -130,46 +145,50 @@ struct ProductAutomaton: Automaton {
   }
 
   mutating func next(_ state: Int32, _ action: Int32) -> Int32 {
-    let (part, inner) = actions[Int(action)]
+    let (component, componentAction) = actions[Int(action)]
     let start = Int(state) * parts.count
-    let before = rows[start + Int(part)]
-    let after = parts[Int(part)].next(before, inner)
-    if after < 0 || after == before { return after < 0 ? -1 : state }
-    let hash = hashes[Int(state)] ^ Self.hash(Int(part), before) ^ Self.hash(Int(part), after)
-    var place = Int(truncatingIfNeeded: scrambled(hash)) & (places.count - 1)
-    while places[place] >= 0 {
-      if hashes[Int(places[place])] == hash, isRow(places[place], start, Int(part), after) {
-        return places[place]
+    let oldState = rows[start + Int(component)]
+    let newState = parts[Int(component)].next(oldState, componentAction)
+    if newState < 0 { return -1 }
+    if newState == oldState { return state }
+    let hash = hashes[Int(state)] ^ Self.hash(Int(component), oldState) ^ Self.hash(Int(component), newState)
+    var slot = Int(truncatingIfNeeded: scrambled(hash)) & (places.count - 1)
+    while places[slot] >= 0 {
+      if hashes[Int(places[slot])] == hash, isRow(places[slot], start, Int(component), newState) {
+        return places[slot]
       }
-      place = (place + 1) & (places.count - 1)
+      slot = (slot + 1) & (places.count - 1)
     }
     let number = Int32(hashes.count)
-    for index in 0..<parts.count { rows.append(index == Int(part) ? after : rows[start + index]) }
+    for index in 0..<parts.count { rows.append(index == Int(component) ? newState : rows[start + index]) }
     hashes.append(hash)
     if 2 * hashes.count > places.count {
       places = Array(repeating: -1, count: places.count * 2)
-      for known in 0...number { enter(known) }
+      for stateNumber in 0...number { enter(stateNumber) }
     } else {
-      places[place] = number
+      places[slot] = number
     }
     return number
   }
 
-  /// Whether the row `number` equals the row at `start` with the state of one object replaced.
-  private func isRow(_ number: Int32, _ start: Int, _ part: Int, _ after: Int32) -> Bool {
-    let other = Int(number) * parts.count
-    for index in 0..<parts.count where rows[other + index] != (index == part ? after : rows[start + index]) {
+  /// Returns whether row `number` equals the row at offset `start` with one component's state replaced.
+  private func isRow(_ number: Int32, _ start: Int, _ component: Int, _ newState: Int32) -> Bool {
+    let otherStart = Int(number) * parts.count
+    for index in 0..<parts.count
+    where rows[otherStart + index] != (index == component ? newState : rows[start + index]) {
       return false
     }
     return true
   }
+
   private mutating func enter(_ number: Int32) {
-    var place = Int(truncatingIfNeeded: scrambled(hashes[Int(number)])) & (places.count - 1)
-    while places[place] >= 0 { place = (place + 1) & (places.count - 1) }
-    places[place] = number
+    var slot = Int(truncatingIfNeeded: scrambled(hashes[Int(number)])) & (places.count - 1)
+    while places[slot] >= 0 { slot = (slot + 1) & (places.count - 1) }
+    places[slot] = number
   }
-  private static func hash(_ part: Int, _ state: Int32) -> UInt64 {
-    scrambled(UInt64(part) << 32 | UInt64(UInt32(bitPattern: state)))
+
+  private static func hash(_ component: Int, _ state: Int32) -> UInt64 {
+    scrambled(UInt64(component) << 32 | UInt64(UInt32(bitPattern: state)))
   }
 
   var bytes: Int {
@@ -177,7 +196,7 @@ struct ProductAutomaton: Automaton {
   }
 }
 
-/// The finaliser of SplitMix64: every bit of the result depends on every bit of the number.
+/// The SplitMix64 mixing function. Every output bit depends on every input bit.
 @inline(__always)
 func scrambled(_ number: UInt64) -> UInt64 {
   var z = number &+ 0x9E37_79B9_7F4A_7C15

@@ -1,71 +1,86 @@
 import Engine
 
-/// Checks linearizability while the history grows: it keeps every configuration in which the
-/// object may be now.
+/// Checks linearizability incrementally by tracking every configuration the object could currently be in.
 ///
-/// An operation takes effect as late as possible, only when a response needs it. For an operation that
-/// changes nothing, it is enough to know the states since its invocation. The history is linearizable as long
-/// as one configuration is left. The response that leaves none makes it impossible.
-/// Source: the just-in-time linearization of Lowe, Testing for Linearizability, CCPE 2017, section 4.
+/// Operations are linearized as late as possible, only when a response requires it. For a read-only
+/// operation, it's enough to remember the states seen since its invocation. The history is linearizable as
+/// long as at least one configuration remains.
+///
+/// Source: just-in-time linearization, in Lowe, Testing for Linearizability, CCPE 2017, section 4.
 struct Frontier<M: Model>: Sendable {
-  /// A configuration: a possible state, and the open operations that have taken effect on the way to it.
+  /// A possible state of the object, and the pending operations that were linearized to reach it.
   private struct Configuration: Hashable {
     var state: Value
-    /// The operations that have taken effect but have no response yet, in the order of their numbers.
+
+    /// The operations that have been linearized but are still awaiting a response, sorted by call number.
     var happened: [Happened] = []
-    /// The operations that will never get a response and have taken effect.
+
+    /// The timed-out operations that have been linearized, sorted by call number.
     var lost: [Int] = []
-    /// The open operations that change nothing, each with the states since its invocation.
+
     var seen: [Seen] = []
 
     mutating func enter(_ state: Value) {
       self.state = state
       for index in seen.indices { seen[index].states.insert(state) }
     }
+
     mutating func lose(_ call: Int) { lost.insert(call, at: lost.partitioningIndex { $0 > call }) }
-    /// Whether every continuation of the other configuration is also possible from this one.
+
+    /// Returns whether every continuation of `other` is also possible from this configuration.
     func covers(_ other: Configuration) -> Bool {
       state == other.state && happened == other.happened && lost.count <= other.lost.count
         && lost.allSatisfy(other.lost.contains)
         && zip(seen, other.seen).allSatisfy { $0.states.isSuperset(of: $1.states) }
     }
   }
+
+  /// An update that has taken effect but has no response yet.
   private struct Happened: Hashable {
     var call: Int
-    /// The state before the operation; nil when the response does not depend on it.
+
+    /// The state just before the operation, or nil if its response doesn't depend on that state.
     var found: Value?
   }
+
+  /// A pending read-only operation, and every state the object has been in since its invocation.
   private struct Seen: Hashable {
     var call: Int
     var states: Set<Value>
   }
+
+  /// An operation that modifies the state and has no response yet.
   private struct Open: Hashable {
     var call: Int
     var action: M.Action
-    /// Whether the response will add no information.
+
+    /// Whether the result is known in advance, so the response will add no information.
     var isKnown: Bool
+
     var isLost = false
   }
 
   private(set) var verdict = Verdict.ok
   let model: M
   private var configurations: [Configuration]
-  /// The operations that change something and have no response.
   private var open: [Open] = []
-  /// The maximum number of configurations that are kept. If there are more, the verdict is `unknown`.
+
+  /// The maximum number of configurations to track. Beyond this, the verdict is `unknown`.
   private static var mostConfigurations: Int { 2_048 }
+
+  /// The maximum number of configurations to check for subsumption, which takes quadratic time.
+  private static var maxPrunedConfigurations: Int { 256 }
 
   init(_ model: M) {
     self.model = model
     configurations = [Configuration(state: model.initial)]
   }
 
-  /// Records the invocation of an operation.
+  /// Records an operation's invocation.
   ///
   /// - Parameters:
-  ///   - action: its effect, as far as it is known before the response; nil when the operation
-  ///     changes nothing.
-  ///   - isKnown: whether the response will certainly match `action`.
+  ///   - action: The operation's effect, as far as it's known before the response, or nil if it's read-only.
+  ///   - isResultKnown: Whether the response is certain to match `action`.
   mutating func begin(_ call: Int, _ action: M.Action?, isKnown: Bool = false) {
     guard verdict == .ok else { return }
     if let action {
@@ -77,119 +92,131 @@ struct Frontier<M: Model>: Sendable {
     }
   }
 
-  /// Records the response of an operation, which has taken effect with this action. nil means that the
-  /// response cannot affect the order.
+  /// Records a response, which means that the operation took effect as `action`. Pass nil if the response
+  /// doesn't constrain the order.
   mutating func end(_ call: Int, _ action: M.Action?) {
     guard verdict == .ok else { return }
     open.removeAll { $0.call == call }
-    guard let action else { return settle(on: configurations.map { without(call, $0) }) }
-    var next: [Configuration] = []
+    guard let action else {
+      settle(on: configurations.map { without(call, $0) })
+      return
+    }
+    var successors: [Configuration] = []
     for configuration in configurations {
       if let index = configuration.happened.firstIndex(where: { $0.call == call }) {
-        let fits = configuration.happened[index].found.map { model.step($0, action) != nil } ?? true
-        if fits { next.append(without(call, configuration)) }
-      } else if let seen = configuration.seen.first(where: { $0.call == call }) {
-        if seen.states.contains(where: { model.step($0, action) != nil }) {
-          next.append(without(call, configuration))
-        } else if !explore(without(call, configuration), action, endsThere: true, &next) {
+        if let state = configuration.happened[index].found, model.step(state, action) == nil { continue }
+        successors.append(without(call, configuration))
+      } else if let read = configuration.seen.first(where: { $0.call == call }) {
+        if read.states.contains(where: { model.step($0, action) != nil }) {
+          successors.append(without(call, configuration))
+        } else if !explore(without(call, configuration), action, endsThere: true, &successors) {
           verdict = .unknown
         }
-      } else if !explore(configuration, action, endsThere: false, &next) {
+      } else if !explore(configuration, action, endsThere: false, &successors) {
         verdict = .unknown
       }
-      if next.count > Self.mostConfigurations { verdict = .unknown }
+      if successors.count > Self.mostConfigurations { verdict = .unknown }
       if verdict == .unknown { return }
     }
-    settle(on: next)
+    settle(on: successors)
   }
 
-  /// Records that an operation certainly did not take effect.
+  /// Records that an operation definitely didn't take effect.
   mutating func fail(_ call: Int) {
     guard verdict == .ok else { return }
     open.removeAll { $0.call == call }
     settle(on: configurations.filter { !$0.happened.contains { $0.call == call } }.map { without(call, $0) })
   }
 
-  /// Records that an operation will never get a response. It may take effect at any later time, or never.
+  /// Records that an operation will never get a response. It may take effect at any later time or not at all.
   mutating func lose(_ call: Int) {
     guard verdict == .ok else { return }
-    guard let place = open.firstIndex(where: { $0.call == call }) else {
-      return settle(on: configurations.map { without(call, $0) })
+    guard let index = open.firstIndex(where: { $0.call == call }) else {
+      settle(on: configurations.map { without(call, $0) })
+      return
     }
-    open[place].isLost = true
+    open[index].isLost = true
     settle(
       on: configurations.map { configuration in
         guard configuration.happened.contains(where: { $0.call == call }) else { return configuration }
-        var rest = without(call, configuration)
-        rest.lose(call)
-        return rest
+        var result = without(call, configuration)
+        result.lose(call)
+        return result
       })
   }
 
   private func without(_ call: Int, _ configuration: Configuration) -> Configuration {
-    var rest = configuration
-    rest.happened.removeAll { $0.call == call }
-    rest.seen.removeAll { $0.call == call }
-    return rest
+    var result = configuration
+    result.happened.removeAll { $0.call == call }
+    result.seen.removeAll { $0.call == call }
+    return result
   }
 
-  private mutating func settle(on next: [Configuration]) {
-    configurations = Self.needed(next)
+  private mutating func settle(on successors: [Configuration]) {
+    configurations = Self.needed(successors)
     if configurations.isEmpty { verdict = .notOk }
   }
 
-  /// Adds to `next` every configuration in which some open operations take effect, and then this action does.
-  /// Returns false when there are too many.
-  /// - Parameter endsThere: the action changes nothing, so operations after it need not take effect yet.
+  /// Appends to `successors` every configuration that results from linearizing some pending updates and then
+  /// `action`.
+  ///
+  /// - Parameter isReadOnly: Whether `action` leaves the state unchanged. If so, a path ends as soon as the
+  ///   action succeeds, since the remaining updates can be linearized later.
+  /// - Returns: False if there are too many configurations.
   private func explore(
-    _ start: Configuration, _ action: M.Action, endsThere: Bool, _ next: inout [Configuration]
+    _ start: Configuration, _ action: M.Action, endsThere: Bool, _ successors: inout [Configuration]
   ) -> Bool {
-    var frontier = [start]
-    var known = Interner([start])
-    while !frontier.isEmpty {
-      var further: [Configuration] = []
-      for configuration in frontier {
+    var level = [start]
+    var visited = Interner([start])
+    while !level.isEmpty {
+      var nextLevel: [Configuration] = []
+      for configuration in level {
         if let state = model.step(configuration.state, action) {
-          var after = configuration
-          if !endsThere { after.enter(state) }
-          next.append(after)
+          var successor = configuration
+          if !endsThere { successor.enter(state) }
+          successors.append(successor)
           if endsThere { continue }
         }
-        for call in open {
-          guard let after = letting(call, happenIn: configuration), known.insert(after) else { continue }
-          further.append(after)
+        for update in open {
+          guard let successor = letting(update, happenIn: configuration), visited.insert(successor) else {
+            continue
+          }
+          nextLevel.append(successor)
         }
       }
-      if known.elements.count > Self.mostConfigurations { return false }
-      frontier = Self.needed(further)
+      if visited.elements.count > Self.mostConfigurations { return false }
+      level = Self.needed(nextLevel)
     }
     return true
   }
 
-  private func letting(_ call: Open, happenIn configuration: Configuration) -> Configuration? {
-    guard !configuration.lost.contains(call.call),
-      !configuration.happened.contains(where: { $0.call == call.call }),
-      let state = model.step(configuration.state, call.action)
+  /// Returns the configuration after a pending update takes effect, or nil if the update is impossible, is
+  /// already linearized, or timed out and would change nothing.
+  private func letting(_ update: Open, happenIn configuration: Configuration) -> Configuration? {
+    guard !configuration.lost.contains(update.call),
+      !configuration.happened.contains(where: { $0.call == update.call }),
+      let state = model.step(configuration.state, update.action)
     else { return nil }
-    var after = configuration
-    if call.isLost {
+    var successor = configuration
+    if update.isLost {
       if state == configuration.state { return nil }
-      after.lose(call.call)
+      successor.lose(update.call)
     } else {
-      let happened = Happened(call: call.call, found: call.isKnown ? nil : configuration.state)
-      after.happened.insert(happened, at: configuration.happened.partitioningIndex { $0.call > call.call })
+      let linearizedCall = Happened(call: update.call, found: update.isKnown ? nil : configuration.state)
+      successor.happened.insert(
+        linearizedCall, at: configuration.happened.partitioningIndex { $0.call > update.call })
     }
-    after.enter(state)
-    return after
+    successor.enter(state)
+    return successor
   }
 
-  /// Removes each configuration that another one covers.
+  /// Removes duplicates and any configuration that another one subsumes.
   private static func needed(_ configurations: [Configuration]) -> [Configuration] {
     guard configurations.count > 1 else { return configurations }
-    let different = Interner(configurations).elements
-    guard different.count <= 256 else { return different }
-    return different.filter { configuration in
-      !different.contains { $0 != configuration && $0.covers(configuration) }
+    let distinctConfigurations = Interner(configurations).elements
+    guard distinctConfigurations.count <= maxPrunedConfigurations else { return distinctConfigurations }
+    return distinctConfigurations.filter { configuration in
+      !distinctConfigurations.contains { $0 != configuration && $0.covers(configuration) }
     }
   }
 }

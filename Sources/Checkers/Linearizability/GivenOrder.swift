@@ -1,29 +1,37 @@
 import Engine
 
-/// What somebody says of the clients' reads and writes: in which order they took effect, or which of them has
-/// no room in any order. It names the operations by letters, in the order in which they were asked for.
+/// A learner's claim about a run's reads and writes.
+///
+/// In text, operations are identified by letters, assigned in invocation order. The cases hold indices into
+/// `OrderChecker.operations`.
 package enum GivenOrder: Hashable, Sendable {
-  /// Indices of `OrderJudge.operations`.
+  /// The operations took effect in this order.
   case order([Int])
+
+  /// No valid order exists, but one would without this operation.
   case impossible(Int)
 
-  /// The letter of an operation: `a` to `z`, then `aa`.
+  /// Returns the label for an operation index: `a` through `z`, then `aa`, and so on.
   package static func letter(_ index: Int) -> String {
-    let last = String(Character(Unicode.Scalar(UInt8(97 + index % 26))))
+    let last = String(Character(Unicode.Scalar(UInt8(ascii: "a") + UInt8(index % 26))))
     return index < 26 ? last : letter(index / 26 - 1) + last
   }
-  /// The operation of a letter, or of a number that counts from 1.
+
+  /// Parses a letter label or a 1-based number into an operation index. Returns nil if it's neither.
   private static func index(_ text: String) -> Int? {
     if let number = Int(text) { return (1...mostOperations).contains(number) ? number - 1 : nil }
-    guard (1...3).contains(text.utf8.count), text.utf8.allSatisfy({ (97...122).contains($0) }) else {
-      return nil
-    }
-    return text.utf8.reduce(0) { $0 * 26 + Int($1) - 96 } - 1
+    let letters = UInt8(ascii: "a")...UInt8(ascii: "z")
+    guard (1...3).contains(text.utf8.count), text.utf8.allSatisfy(letters.contains) else { return nil }
+    return text.utf8.reduce(0) { $0 * 26 + Int($1 - letters.lowerBound) + 1 } - 1
   }
+
   private static let mostOperations = 10_000
 
+  /// Parses a list of operations such as `b a c`, or a claim such as `impossible c`.
+  ///
+  /// - Throws: `Diagnostic` if a token isn't a valid label or an operation is listed twice.
   package init(_ reader: inout TokenReader) throws(Diagnostic) {
-    func next(_ reader: inout TokenReader) throws(Diagnostic) -> Int {
+    func readIndex(_ reader: inout TokenReader) throws(Diagnostic) -> Int {
       let expected = "the letter of an operation, such as b"
       reader.offer(.operation)
       let token = try reader.bare(expected)
@@ -31,23 +39,23 @@ package enum GivenOrder: Hashable, Sendable {
       return index
     }
     if reader.take(word: "impossible") {
-      self = .impossible(try next(&reader))
+      self = .impossible(try readIndex(&reader))
       return
     }
     var order: [Int] = []
     while let token = reader.peek {
-      let index = try next(&reader)
+      let index = try readIndex(&reader)
       guard !order.contains(index) else {
         throw reader.problem(
-          "\(Self.letter(index)) is listed twice, but can only take effect "
-            + "once", at: token)
+          "\(Self.letter(index)) is listed twice, but can only take effect once", at: token)
       }
       order.append(index)
     }
     reader.offer(.operation)
     self = .order(order)
   }
-  /// The letters with blanks between them; empty for an order without any operation.
+
+  /// The claim in the syntax that `init(_:)` parses. An empty order gives an empty string.
   package var text: String {
     switch self {
     case .order(let order): order.map(Self.letter).joined(separator: " ")
@@ -57,18 +65,20 @@ package enum GivenOrder: Hashable, Sendable {
 }
 
 extension Operation {
-  /// Whether it is a read or a write of a key, so that an order of the operations can explain it.
+  /// Whether the operation reads or writes a key, and so belongs in a linearization.
   package var canBeOrdered: Bool { effect != .none && key != nil }
 }
 
-/// Judges an order that somebody gives to the reads and writes of a run.
+/// Checks a learner's claim about the order of a run's reads and writes.
 ///
-/// The order is right if it explains every answer, and if no operation stands before one that had ended when
-/// it was asked for. An operation without an answer may have taken effect or not.
+/// An order is valid if it explains every response and respects real time: no operation may come before one
+/// that had already completed when it was invoked. Operations without a response are optional.
+///
 /// Source: Herlihy & Wing, TOPLAS 1990, section 2.
 package struct OrderJudge {
-  /// The reads and writes in the order in which they were asked for.
+  /// The run's reads and writes, in invocation order.
   package let operations: [Operation]
+
   private let calls: [Call]
   private let world: any World
 
@@ -78,77 +88,92 @@ package struct OrderJudge {
     calls = operations.map { Call($0) }
   }
 
-  /// Why an order or a claim is wrong. The numbers are indices of `operations`.
+  /// The reason a claim is wrong. The integers are indices into `operations`.
   package enum Flaw: Equatable, Sendable {
-    /// There are not so many operations.
+    /// No operation has this index.
     case unknown(Int)
-    /// It was refused, so it never took effect.
+
+    /// The order includes an operation that was refused and never took effect.
     case refused(Int)
-    /// It was answered, so it took effect, and it is not in the order.
+
+    /// The order omits an operation that succeeded.
     case missing(Int)
-    /// `first` had ended before `second` was asked for, and stands after it.
+
+    /// `first` completed before `second` was invoked, but the order puts it later.
     case reversed(first: Int, second: Int)
-    /// The read would have seen `value` there, and was told something else.
+
+    /// At this point in the order the read would have seen `value`, but it returned something else.
     case unread(Int, value: Value)
-    /// There is an order of all operations.
+
+    /// The claim is that no valid order exists, but one does.
     case possible
-    /// The others have no order either.
+
+    /// No valid order exists even without the blamed operation.
     case stillImpossible(without: Int)
-    /// A search was too long.
+
+    /// The search hit its step limit.
     case undecided
   }
 
-  /// An order with the value of the operation's key after each step, and its first flaw.
+  /// The result of executing a proposed order step by step.
   package struct Steps: Equatable, Sendable {
+    /// The value of each operation's key after that operation.
     package fileprivate(set) var values: [Value] = []
-    /// The flaw, and the step at which it shows.
+
+    /// The first flaw, or nil if there is none.
     package fileprivate(set) var flaw: Flaw?
+
+    /// The position in the order where `flaw` occurs.
     package fileprivate(set) var flawedStep: Int?
   }
 
-  /// Follows an order step by step. It need not be complete.
+  /// Executes an order step by step. The order may be incomplete.
   package func steps(of order: [Int]) -> Steps {
     let model = Register(world.schema.keepsOnlyLastWrite ? .register : .log)
     var states: [String: Value] = [:]
-    var steps = Steps()
+    var result = Steps()
     for (step, index) in order.enumerated() {
       guard let key = calls.indices.contains(index) ? operations[index].key : nil else {
-        return flawed(steps, .unknown(index), step)
+        return flawed(result, .unknown(index), step)
       }
       let initial = Register(model.name, initial: world.initial(of: key)).initial
       let state = states[key] ?? initial
-      var next: Value? = state
-      if let action = try? model.action(of: calls[index]) { next = model.step(state, action) }
-      states[key] = next ?? state
-      steps.values.append(next ?? state)
-      guard steps.flaw == nil else { continue }
-      let later = order[(step + 1)...].filter(calls.indices.contains) + missing(in: order)
+      var newState: Value? = state
+      if let action = try? model.action(of: calls[index]) { newState = model.step(state, action) }
+      states[key] = newState ?? state
+      result.values.append(newState ?? state)
+      guard result.flaw == nil else { continue }
+      let laterCalls = order[(step + 1)...].filter(calls.indices.contains) + missing(in: order)
       if calls[index].outcome == .fail {
-        steps = flawed(steps, .refused(index), step)
-      } else if let first = later.first(where: { calls[$0].precedes(calls[index]) }) {
-        steps = flawed(steps, .reversed(first: first, second: index), step)
-      } else if next == nil {
-        steps = flawed(steps, .unread(index, value: state), step)
+        result = flawed(result, .refused(index), step)
+      } else if let first = laterCalls.first(where: { calls[$0].precedes(calls[index]) }) {
+        result = flawed(result, .reversed(first: first, second: index), step)
+      } else if newState == nil {
+        result = flawed(result, .unread(index, value: state), step)
       }
     }
-    return steps
-  }
-  private func flawed(_ steps: Steps, _ flaw: Flaw, _ step: Int) -> Steps {
-    var steps = steps
-    steps.flaw = steps.flaw ?? flaw
-    steps.flawedStep = steps.flawedStep ?? step
-    return steps
+    return result
   }
 
-  /// The answered operations that an order lacks.
+  /// Returns `result` with the flaw recorded, unless it already has an earlier one.
+  private func flawed(_ result: Steps, _ flaw: Flaw, _ step: Int) -> Steps {
+    var result = result
+    result.flaw = result.flaw ?? flaw
+    result.flawedStep = result.flawedStep ?? step
+    return result
+  }
+
+  /// Returns the successful operations that `order` omits.
   package func missing(in order: [Int]) -> [Int] {
     calls.indices.filter { calls[$0].outcome == .ok && !order.contains($0) }
   }
 
-  /// Why the claim is wrong; nil if it is right.
-  package func flaw(of given: GivenOrder) -> Flaw? {
-    switch given {
-    case .order(let order): return missing(in: order).first.map(Flaw.missing) ?? steps(of: order).flaw
+  /// Returns the reason the claim is wrong, or nil if it's correct.
+  package func flaw(of claim: GivenOrder) -> Flaw? {
+    switch claim {
+    case .order(let order):
+      if let index = missing(in: order).first { return .missing(index) }
+      return steps(of: order).flaw
     case .impossible(let index):
       guard operations.indices.contains(index) else { return .unknown(index) }
       switch verdict(on: operations) {
@@ -156,16 +181,18 @@ package struct OrderJudge {
       case .unknown: return .undecided
       case .notOk: break
       }
-      var others = operations
-      others.remove(at: index)
-      switch verdict(on: others) {
+      var otherOperations = operations
+      otherOperations.remove(at: index)
+      switch verdict(on: otherOperations) {
       case .ok: return nil
       case .notOk: return .stillImpossible(without: index)
       case .unknown: return .undecided
       }
     }
   }
+
   private func verdict(on operations: [Operation]) -> Verdict {
-    Linearizability.check(operations, of: world, within: Bounds(steps: 200_000)).1.verdict
+    let (_, report) = Linearizability.check(operations, of: world, within: Bounds(steps: 200_000))
+    return report.verdict
   }
 }

@@ -1,36 +1,37 @@
 import Engine
 
-/// Checks linearizability: each operation must be able to take effect at one instant between its invocation
-/// and its response.
+/// Checks linearizability: every operation must appear to take effect at a single instant between its
+/// invocation and its response.
 ///
-/// Source: Herlihy & Wing, TOPLAS 1990. A history is linearizable if and only if the history of each object
-/// is (section 3, Theorem 1), so each key is checked alone.
+/// A history is linearizable if and only if each object's subhistory is, so keys are checked independently.
+///
+/// Source: Herlihy & Wing, TOPLAS 1990, section 3, Theorem 1.
 package enum Linearizability {
   /// Checks a history against a model.
   ///
-  /// The cheapest proof decides: one key without a valid order is the verdict, whatever the others would
-  /// take. The report then has the keys that were found to be wrong until then.
+  /// The check stops soon after any key turns out not to be linearizable, without finishing the expensive
+  /// ones. The report covers the violations found up to that point.
   ///
   /// - Parameters:
-  ///   - partitioned: check each key alone. Otherwise all keys are one object, which takes far longer and
-  ///     gives the same verdict.
-  ///   - explaining: give a reason for the verdict `notOk`, which takes many more searches in a part
-  ///     of the history.
-  ///   - initial: the value of a key before the first write, for the models that `canBegin` with it. nil
-  ///     stands for the model's own.
-  ///   - runParts: makes the reports of the keys, one after another if the caller has nothing better.
-  /// - Throws: `ModelError` for the first operation that the model does not support.
+  ///   - partitioned: Whether to check each key separately. Treating all keys as one object gives the same
+  ///     verdict but is far slower.
+  ///   - explaining: Whether to explain a `notOk` verdict, which takes many additional searches over parts of
+  ///     the history.
+  ///   - initial: Returns a key's value before the first write, or `.none` for the model's default. See
+  ///     `ModelName.canStart(with:)` for the values that each model accepts.
+  ///   - runBatch: Runs the per-key checks. The default runs them sequentially.
+  /// - Throws: `ModelError` for the first operation that the model doesn't support.
   package static func check(
     _ history: History, model: ModelName, partitioned: Bool = true, explaining: Bool = true,
     within bounds: Bounds = Bounds(), initial: (Value?) -> Value = { _ in .none },
     runParts: PartRunner = { count, report in (0..<count).map(report) }
   ) throws(ModelError) -> Report {
-    // Operations that failed or timed out are checked too: they show that the model is the wrong one.
-    if let stranger = history.calls.first(where: { !model.supports($0.function) }) {
-      throw .unknownFunction(stranger, model: model)
+    // Include operations that failed or timed out, since they also reveal that the model is the wrong one.
+    if let unsupportedCall = history.calls.first(where: { !model.supports($0.function) }) {
+      throw .unknownFunction(unsupportedCall, model: model)
     }
-    let options = CheckOptions(partitioned: partitioned, explaining: explaining, bounds: bounds)
-    return try options.check(history, runParts) { model.object(initial: initial($0)) }
+    let driver = CheckOptions(partitioned: partitioned, explaining: explaining, bounds: bounds)
+    return try driver.check(history, runParts) { model.object(initial: initial($0)) }
   }
 }
 
@@ -55,7 +56,7 @@ extension ModelName {
     }
   }
 
-  /// Whether the model can begin with this value.
+  /// Returns whether the model accepts `value` as its initial state.
   package func canBegin(with value: Value) -> Bool {
     switch (self, value) {
     case (.register, _), (.casRegister, _), (.etcdRegister, _), (.kvAppend, .text), (.counter, .int): true
@@ -64,85 +65,95 @@ extension ModelName {
   }
 }
 
-/// The options of a check.
+/// Splits a history by key and checks the resulting subhistories with a given set of options.
 struct CheckOptions {
   let partitioned: Bool
   let explaining: Bool
   var bounds: Bounds
-  /// Whether to look for a proof that needs no search. One look is enough.
+
+  /// Whether to try the proofs that need no search. Only the first round does.
   var provesFirst = true
-  /// The steps that a search may take to show a violation that is proven already.
+
+  /// The maximum number of steps to spend on illustrating a violation that's already proven.
   var mostShown = Int.max
 
   func check(
-    _ history: History, _ runParts: PartRunner, _ model: (Value?) -> any Model
+    _ history: History, _ runBatch: PartRunner, _ makeModel: (Value?) -> any Model
   ) throws(ModelError) -> Report {
-    var parts: [Part] = []
+    var subhistories: [Part] = []
     var keys = Interner<Value?>()
-    // Operations of which nobody knows what they did. One without a key may have been on any key.
-    let unclear = history.calls.indices.filter { history.calls[$0].isUnclear }
-    let isUnseen = (model(nil) as? Register)?.unseenAppends(in: history)
-    for (index, call) in history.calls.enumerated() where !call.isUnclear && isUnseen?[index] != true {
+    // Set aside operations with unknown effects. One that has no key could have affected any key.
+    let unknownEffectCalls = history.calls.indices.filter { history.calls[$0].isUnclear }
+    let isUnobserved = (makeModel(nil) as? Register)?.unseenAppends(in: history)
+    for (index, call) in history.calls.enumerated() where !call.isUnclear && isUnobserved?[index] != true {
       let number = keys.number(of: call.key)
-      if number == parts.count { parts.append(Part(key: call.key, model: model(call.key))) }
-      try parts[number].append(call, index: index)
+      if number == subhistories.count { subhistories.append(Part(key: call.key, model: makeModel(call.key))) }
+      try subhistories[number].append(call, index: index)
     }
-    for index in parts.indices {
-      parts[index].unclear = unclear.filter {
-        history.calls[$0].key == nil || history.calls[$0].key == parts[index].key
+    for index in subhistories.indices {
+      subhistories[index].unclear = unknownEffectCalls.filter {
+        history.calls[$0].key == nil || history.calls[$0].key == subhistories[index].key
       }
     }
-    if !partitioned, parts.count > 1 { return Whole(parts).report(on: history, self) }
-    return report(on: parts, of: history, runParts)
+    if !partitioned, subhistories.count > 1 { return Whole(subhistories).report(on: history, self) }
+    return report(on: subhistories, of: history, runBatch)
   }
 
-  /// The steps that each key gets in the first round with a search, in which most keys are decided.
+  /// The step budget per key in the first round that searches. It's enough to decide most keys.
   private static var firstRound: Int { 1 << 14 }
 
-  /// Checks all parts in rounds. The first looks only for proofs that need no search. In each later round
-  /// the parts that are still open begin again with four times as many steps. So a part that is quickly
-  /// found to be wrong does not wait for the others, and a third more steps is the most that this costs.
-  private func report(on parts: [Part], of history: History, _ runParts: PartRunner) -> Report {
-    var whole = Report(.ok)
-    var open = Array(parts.indices)
-    var round = parts.count == 1 ? bounds.steps : 0
-    var options = self
-    while !open.isEmpty {
-      let left = max(0, bounds.steps - whole.steps)
-      options.bounds.steps = min(round, left)
-      options.mostShown = left
-      let numbers = open
-      let limited = options
-      let reports = runParts(open.count) { parts[numbers[$0]].report(on: history, limited) }
-      open = []
-      for (number, report) in zip(numbers, reports) {
-        whole.steps += report.steps
-        whole.findings += report.findings
+  /// Checks the subhistories by iterative deepening.
+  ///
+  /// The first round only tries proofs that need no search. Each later round restarts the undecided
+  /// subhistories with a larger step budget, quadrupling it every time. That way an easy violation never
+  /// waits behind a hard key, and the repeated work adds at most a third to the total.
+  private func report(on subhistories: [Part], of history: History, _ runBatch: PartRunner) -> Report {
+    var combinedReport = Report(.ok)
+    var undecided = Array(subhistories.indices)
+    var roundSteps = subhistories.count == 1 ? bounds.steps : 0
+    var driver = self
+    while !undecided.isEmpty {
+      let remainingSteps = max(0, bounds.steps - combinedReport.steps)
+      driver.bounds.steps = min(roundSteps, remainingSteps)
+      driver.mostShown = remainingSteps
+      let batch = undecided
+      let roundDriver = driver
+      let reports = runBatch(undecided.count) { subhistories[batch[$0]].report(on: history, roundDriver) }
+      undecided = []
+      for (number, report) in zip(batch, reports) {
+        combinedReport.steps += report.steps
+        combinedReport.findings += report.findings
         switch report.verdict {
         case .ok: break
-        case .notOk: whole.verdict = .notOk
-        case .unknown where report.steps >= limited.bounds.steps && round < left: open.append(number)
+        case .notOk: combinedReport.verdict = .notOk
+        case .unknown where report.steps >= roundDriver.bounds.steps && roundSteps < remainingSteps:
+          undecided.append(number)
         case .unknown:
-          if whole.verdict == .ok { whole.verdict = .unknown }
-          let about = parts[number].key.map { "key \($0): " } ?? ""
-          let isOutOfSteps = report.steps >= limited.bounds.steps
-          let obstacle = isOutOfSteps ? "\(bounds.steps) steps were not enough" : report.obstacle ?? ""
-          whole.obstacle = whole.obstacle ?? about + obstacle
+          if combinedReport.verdict == .ok { combinedReport.verdict = .unknown }
+          let keyPrefix = subhistories[number].key.map { "key \($0): " } ?? ""
+          let isOutOfSteps = report.steps >= roundDriver.bounds.steps
+          let reason = isOutOfSteps ? "\(bounds.steps) steps were not enough" : report.obstacle ?? ""
+          combinedReport.obstacle = combinedReport.obstacle ?? keyPrefix + reason
         }
       }
-      if whole.verdict == .notOk {
-        whole.obstacle = nil
-        return whole
+      if combinedReport.verdict == .notOk {
+        combinedReport.obstacle = nil
+        return combinedReport
       }
-      options.provesFirst = false
-      round = round == 0 ? Self.firstRound : round > Int.max / 4 ? .max : 4 * round
+      driver.provesFirst = false
+      roundSteps = Self.stepBudget(after: roundSteps)
     }
-    return whole
+    return combinedReport
+  }
+
+  private static func stepBudget(after previousBudget: Int) -> Int {
+    if previousBudget == 0 { return firstRound }
+    return previousBudget > Int.max / 4 ? .max : 4 * previousBudget
   }
 }
 
 extension Call {
-  /// Whether nobody knows what the operation did: its argument, or how many elements it took, would have come
-  /// with its answer.
+  /// Whether the operation's effect is unknown, because its argument or the number of elements it drained
+  /// would have been recorded with a response that never came.
   fileprivate var isUnclear: Bool { hasUnknownArgument || outcome == .unknown && function == "drain" }
 }

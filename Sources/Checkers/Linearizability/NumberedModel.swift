@@ -1,21 +1,26 @@
 import Engine
 
-/// A model whose states and actions are numbered in the order in which they first appear.
+/// A model whose states and actions are numbered in order of first appearance.
 protocol NumberedModel: Automaton {
   /// The number of distinct actions.
   var actionCount: Int { get }
-  /// The numbers of a call's actions; none when the call cannot affect the order.
+
+  /// Returns the numbers of a call's actions, or an empty array if the call doesn't constrain the order.
   mutating func actions(of call: Call) throws(ModelError) -> [Int32]
+
   func isReadOnly(_ action: Int32) -> Bool
   func words(_ state: Int32) -> String
 }
 
 extension Model {
-  /// The model with numbered states and actions. Call this on `any Model` only, so that the generic code is
-  /// compiled once. That costs little time, because a search asks for each step only once.
+  /// The model with its states and actions numbered.
+  ///
+  /// Use this only on `any Model`, so the generic code isn't specialized for each model. The overhead is
+  /// small because the search computes each transition only once.
   var numbered: any NumberedModel { Numbered(self) }
 }
 
+/// Adapts a `Model` to `NumberedModel` by interning its states and actions.
 private struct Numbered<M: Model>: NumberedModel {
   private let model: M
   private var actions = Interner<M.Action>()
@@ -28,24 +33,27 @@ private struct Numbered<M: Model>: NumberedModel {
   }
 
   var actionCount: Int { actions.elements.count }
+
   mutating func actions(of call: Call) throws(ModelError) -> [Int32] {
     try model.actions(of: call).map { Int32(actions.number(of: $0)) }
   }
+
   mutating func next(_ state: Int32, _ action: Int32) -> Int32 {
-    let before = states.elements[Int(state)]
-    guard let after = model.step(before, actions.elements[Int(action)]) else { return -1 }
-    if after == before { return state }
+    let oldState = states.elements[Int(state)]
+    guard let newState = model.step(oldState, actions.elements[Int(action)]) else { return -1 }
+    if newState == oldState { return state }
     let count = states.elements.count
-    let number = states.number(of: after)
-    if number == count { bytes += MemoryLayout<Value>.stride * 2 + 64 + after.heapBytes }
+    let number = states.number(of: newState)
+    if number == count { bytes += MemoryLayout<Value>.stride * 2 + 64 + newState.heapBytes }
     return Int32(number)
   }
+
   func isReadOnly(_ action: Int32) -> Bool { model.isReadOnly(actions.elements[Int(action)]) }
   func words(_ state: Int32) -> String { model.words(states.elements[Int(state)]) }
 }
 
 extension Value {
-  /// Roughly the memory of a state's own buffer. Its elements are shared with other states.
+  /// The approximate size of the value's buffer, excluding nested storage that it shares with other states.
   fileprivate var heapBytes: Int {
     switch self {
     case .text(let text): text.utf8.count

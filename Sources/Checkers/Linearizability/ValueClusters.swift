@@ -1,30 +1,44 @@
 import Engine
 
-/// Decides without a search whether a register is linearizable, as far as each value was written only once.
+/// Decides linearizability for a register without searching, using the values that were written only once.
 ///
-/// The operations that write and read one value are its cluster. A value that was overwritten does not come
-/// back, so a valid order has each cluster as a block. If an operation of one cluster ended before one of
-/// another began, the first block comes first. So two clusters that must each come first have no order. If
-/// there are no such two, no read of a value that nobody wrote and none from before the write, the blocks
-/// have an order. With cas there may be other violations, so then only a violation is certain.
+/// A value's cluster consists of its write and all the reads that returned it. An overwritten value never
+/// comes back, so each cluster forms a contiguous block in any valid order. If an operation in one cluster
+/// completed before an operation in another was invoked, the first cluster's block must come first. Two
+/// clusters that must each precede the other therefore prove a violation.
+///
+/// Conversely, if all written values are unique, the history is linearizable unless it has such a pair, a
+/// read of a value that was never written, or a read that precedes its write. Compare-and-set allows other
+/// kinds of violations, so with cas this can only disprove linearizability.
+///
 /// Source: Gibbons & Korach, Testing Shared Memories, SIAM Journal on Computing 1997, section 4.
 struct ValueClusters: Sendable {
-  enum Proof { case linearizable, violation(RegisterViolation) }
+  /// A verdict reached without a search.
+  enum Proof {
+    case linearizable
+    case violation(RegisterViolation)
+  }
 
+  /// An operation reduced to its timing and the values it read and wrote.
   private struct Access {
     let call: Int
     let process: Int
     let invoked: Int
     let returned: Int?
-    /// nil when the operation reads, or writes, nothing.
     var read: Value?
     var written: Value?
   }
+
+  /// A summary of the accesses to one value. Accesses are identified by their index in `accesses`.
   private struct Cluster {
     var writer: Int?
-    /// The access that ended first, and the one that began last; nil where it is the start of the history.
+
+    /// The access that completed first. It's nil for the initial value, which predates every access.
     var first: Int?
+
+    /// The access that was invoked last.
     var last: Int?
+
     var firstEnd = Int.max
     var lastBegin = Int.min
     var isRead = false
@@ -45,7 +59,7 @@ struct ValueClusters: Sendable {
   private var accesses: [Access] = []
   private var hasOnlyWritesAndReads = true
 
-  /// - Parameter calls: the operations on one register, as indices of `History.calls`.
+  /// - Parameter calls: The operations on one register, as indices into `History.calls`.
   init(_ calls: [Int], of history: History, _ register: Register) {
     initial = register.initial
     for call in calls {
@@ -53,7 +67,7 @@ struct ValueClusters: Sendable {
     }
   }
 
-  /// Takes a text with `put` and `append` as a register, as far as the chains tell what each write did.
+  /// Treats a string with `put` and `append` as a register, using the writes whose effects `chains` inferred.
   init(_ calls: [Int], of history: History, _ chains: AppendChains, initial: Value) {
     self.initial = initial
     hasOnlyWritesAndReads = false
@@ -84,26 +98,27 @@ struct ValueClusters: Sendable {
     accesses.append(access)
   }
 
-  /// Returns nil when nothing is certain without a search.
+  /// Returns the verdict, or nil if it takes a search to decide.
   func proof() -> Proof? {
     var values = Interner([initial])
     var clusters = [Cluster()]
-    var writes = [0]
+    var writeCounts = [0]
     for (index, access) in accesses.enumerated() {
       guard let value = access.written else { continue }
       let number = values.number(of: value)
       if number == clusters.count {
         clusters.append(Cluster())
-        writes.append(0)
+        writeCounts.append(0)
       }
-      writes[number] += 1
+      writeCounts[number] += 1
       clusters[number].writer = index
       clusters[number].include(access, index)
     }
     for (index, access) in accesses.enumerated() {
       guard let value = access.read else { continue }
       guard let number = values.find(value) else { return .violation(.thinAir(read: access.call)) }
-      if writes[number] == 1, number > 0, let writer = clusters[number].writer, let end = access.returned,
+      if writeCounts[number] == 1, number > 0, let writer = clusters[number].writer,
+        let end = access.returned,
         end < accesses[writer].invoked
       {
         return .violation(.future(read: access.call, write: accesses[writer].call))
@@ -111,167 +126,182 @@ struct ValueClusters: Sendable {
       clusters[number].isRead = true
       clusters[number].include(access, index)
     }
-    // The initial value was there before everything.
-    if writes[0] == 0 {
+    // The initial value predates every operation.
+    if writeCounts[0] == 0 {
       clusters[0].first = nil
       clusters[0].firstEnd = .min
     }
-    let sure = clusters.indices.filter { number in
-      if number == 0 { return writes[0] == 0 }
-      return writes[number] == 1 && (clusters[number].isRead || clusters[number].firstEnd < .max)
+    // Only a value that was written exactly once, by a write known to have taken effect, forms a block.
+    let usableClusters = clusters.indices.filter { number in
+      if number == 0 { return writeCounts[0] == 0 }
+      return writeCounts[number] == 1 && (clusters[number].isRead || clusters[number].firstEnd < .max)
     }
-    if let (one, other) = Self.contradiction(sure.map { clusters[$0] }) {
+    if let (one, other) = Self.contradiction(usableClusters.map { clusters[$0] }) {
       return .violation(stale(one, other))
     }
-    let isUnique = writes[0] == 0 && writes.allSatisfy { $0 <= 1 }
-    return hasOnlyWritesAndReads && isUnique ? .linearizable : nil
+    let areValuesUnique = writeCounts[0] == 0 && writeCounts.allSatisfy { $0 <= 1 }
+    return hasOnlyWritesAndReads && areValuesUnique ? .linearizable : nil
   }
 
-  /// Two clusters that must each come before the other.
+  /// Returns two clusters that must each precede the other, or nil if there are none.
   ///
   /// - Complexity: O(n log n) for n clusters.
   private static func contradiction(_ clusters: [Cluster]) -> (Cluster, Cluster)? {
-    let sorted = clusters.sorted { $0.firstEnd < $1.firstEnd }
-    // For each beginning of the sorted list: the two clusters in it whose last access began last.
-    var latest: [(Int, Int?)] = []
-    for (index, cluster) in sorted.enumerated() {
-      guard let (best, second) = latest.last else {
-        latest.append((index, nil))
+    let sortedClusters = clusters.sorted { $0.firstEnd < $1.firstEnd }
+    // For each prefix of the sorted clusters, find the two with the latest invocations.
+    var topTwo: [(Int, Int?)] = []
+    for (index, cluster) in sortedClusters.enumerated() {
+      guard let (best, second) = topTwo.last else {
+        topTwo.append((index, nil))
         continue
       }
-      if cluster.lastBegin > sorted[best].lastBegin {
-        latest.append((index, best))
-      } else if second.map({ cluster.lastBegin > sorted[$0].lastBegin }) ?? true {
-        latest.append((best, index))
+      if cluster.lastBegin > sortedClusters[best].lastBegin {
+        topTwo.append((index, best))
+      } else if let second, cluster.lastBegin <= sortedClusters[second].lastBegin {
+        topTwo.append((best, second))
       } else {
-        latest.append((best, second))
+        topTwo.append((best, index))
       }
     }
-    for (index, cluster) in sorted.enumerated() {
-      // All clusters before `count` must come before this one.
-      let count = sorted.partitioningIndex { $0.firstEnd >= cluster.lastBegin }
+    for (index, cluster) in sortedClusters.enumerated() {
+      // The first `count` clusters must all precede this one.
+      let count = sortedClusters.partitioningIndex { $0.firstEnd >= cluster.lastBegin }
       guard count > 0 else { continue }
-      let (best, second) = latest[count - 1]
+      let (best, second) = topTwo[count - 1]
       guard let other = best == index ? second : best else { continue }
-      if sorted[other].lastBegin > cluster.firstEnd { return (sorted[other], cluster) }
+      if sortedClusters[other].lastBegin > cluster.firstEnd { return (sortedClusters[other], cluster) }
     }
     return nil
   }
 
-  private func stale(_ one: Cluster, _ other: Cluster) -> RegisterViolation {
-    // The initial value is the oldest of all.
-    let isOneOld = other.first != nil && (one.first == nil || one.lastBegin > other.lastBegin)
-    let (old, new) = isOneOld ? (one, other) : (other, one)
-    // Both have an access that began last, because another ended before it.
-    let late = accesses[old.last ?? 0]
-    var before = accesses[new.first ?? 0]
-    var newer = accesses[new.last ?? 0]
-    // A client that does not see its own write is the plainest case.
-    let own = accesses.first { write in
-      guard write.process == late.process, let end = write.returned, end < late.invoked else { return false }
-      return write.written != nil && write.written != late.read && write.invoked > old.firstEnd
+  /// Describes a pair of contradictory clusters as a stale read.
+  private func stale(_ first: Cluster, _ second: Cluster) -> RegisterViolation {
+    // The initial value is always the older of the two.
+    let isFirstOlder = second.first != nil && (first.first == nil || first.lastBegin > second.lastBegin)
+    let (oldCluster, newCluster) = isFirstOlder ? (first, second) : (second, first)
+    // Both clusters have a `lastInvoked` access, because each has one that follows a response in the other.
+    let staleRead = accesses[oldCluster.last ?? 0]
+    var predecessor = accesses[newCluster.first ?? 0]
+    var newerAccess = accesses[newCluster.last ?? 0]
+    // Prefer a client that misses its own write, since that's the easiest case to understand.
+    let ownWrite = accesses.first { write in
+      guard write.process == staleRead.process, let end = write.returned, end < staleRead.invoked else {
+        return false
+      }
+      return write.written != nil && write.written != staleRead.read && write.invoked > oldCluster.firstEnd
     }
-    if let own {
-      before = own
-      newer = own
+    if let ownWrite {
+      predecessor = ownWrite
+      newerAccess = ownWrite
     }
     return .stale(
-      read: late.call, before: before.call, newer: newer.call, than: old.first.map { accesses[$0].call },
-      isSameProcess: before.process == late.process)
+      read: staleRead.call, before: predecessor.call, newer: newerAccess.call,
+      than: oldCluster.first.map { accesses[$0].call },
+      isSameProcess: predecessor.process == staleRead.process)
   }
 }
 
-/// Why a register is not linearizable. The operations are indices of `History.calls`.
+/// A linearizability violation found without a search. Operations are indices into `History.calls`.
 enum RegisterViolation {
-  /// A read of a value that nobody wrote.
+  /// A read returned a value that was never written.
   case thinAir(read: Int)
-  /// A read that ended before the write of its value began.
+
+  /// A read completed before the write of its value was invoked.
   case future(read: Int, write: Int)
-  /// A read that began after `before` had ended, and returned an older value than that. It is older, because
-  /// `newer`, which wrote or read the other value, began after `than` had ended, which wrote or read this
-  /// one. `than` is nil for the initial value.
+
+  /// `read` returned a stale value, even though `predecessor` had already written or read a fresher one.
+  ///
+  /// `older` and `newer` establish the order of the two values: `older` accessed the stale value and
+  /// completed before `newer`, an access to the fresh one, was invoked. `older` is nil for the initial value.
   case stale(read: Int, before: Int, newer: Int, than: Int?, isSameProcess: Bool)
-  /// Two reads of texts that no order of the writes gives both.
+
+  /// Two reads returned strings that no single order of writes can explain.
   case incompatible(read: Int, other: Int)
-  /// A read of a text that lacks a write, although that had ended before the read began.
+
+  /// A string is missing a write that completed before the read was invoked.
   case lost(read: Int, write: Int)
-  /// A read of a set or log that lacks an element, although `write` had added it before the read began.
+
+  /// A set or log is missing an element that `write` added before the read was invoked.
   case missing(Value, read: Int, write: Int)
-  /// A read of a set or log with an element that no operation added.
+
+  /// A set or log contains an element that was never added.
   case unexpected(Value, read: Int)
 
-  /// Whether the violation's own sentence says more than a `Reason` would, among this many operations.
-  func isSelfExplanatory(among operations: Int) -> Bool {
+  /// Returns whether this violation's own explanation is more useful than one from `ViolationExplainer`, in a
+  /// subhistory with the given number of operations.
+  func isSelfExplanatory(among operationCount: Int) -> Bool {
     switch self {
     case .thinAir, .unexpected: true
-    // In a short list, people see for themselves which element is missing.
-    case .missing: operations > 12
+    // In a short list, the missing element is easy to spot.
+    case .missing: operationCount > 12
     case .future, .stale, .incompatible, .lost: false
     }
   }
 
   func finding(in history: History, key: Value?) -> Finding {
-    func words(_ call: Int) -> String { history.words(of: call) }
+    func summary(_ call: Int) -> String { history.words(of: call) }
     switch self {
     case .thinAir(let read):
-      let (why, failed) = history.originOfUnwritten(read)
-      return finding("thin-air read", key, failed + [read], "\(words(read)) saw a value that \(why)")
+      let (origin, failedWrites) = history.originOfUnwritten(read)
+      return finding(
+        "thin-air read", key, failedWrites + [read], "\(summary(read)) saw a value that \(origin)")
     case .future(let read, let write):
       return finding(
-        "future read", key, [write, read], "\(words(read)) had ended before \(words(write)) began")
+        "future read", key, [write, read], "\(summary(read)) had ended before \(summary(write)) began")
     case .incompatible(let read, let other):
       return finding(
         "incompatible reads", key, [other, read],
-        "no order of the writes explains both what \(words(other)) and what \(words(read)) saw")
+        "no order of the writes explains both what \(summary(other)) and what \(summary(read)) saw")
     case .lost(let read, let write):
       return finding(
         "lost write", key, [write, read],
-        "\(words(read)) began after \(words(write)) had ended, and "
-          + "lacks it")
+        "\(summary(read)) began after \(summary(write)) had ended, and lacks it")
     case .missing(let element, let read, let write):
       return finding(
         "lost write", key, [write, read],
-        "\(element.inHistory) is missing: \(words(write)) was acknowledged before \(words(read)) began")
+        "\(element.inHistory) is missing: \(summary(write)) was acknowledged before \(summary(read)) began")
     case .unexpected(let element, let read):
       return finding(
         "unexpected element", key, [read],
-        "\(words(read)) contains \(element.inHistory), which was never added")
-    case .stale(let read, let before, let newer, let than, let isSameProcess):
-      let isWrite = history.calls[before].output == .none && history.calls[before].input != .none
-      let name = !isSameProcess ? "stale read" : isWrite ? "read your writes" : "monotonic reads"
-      let age =
-        than.map { than in
-          than == newer ? "" : ", which is newer: \(words(newer)) began after \(words(than)) had ended"
-        } ?? ", and saw the initial value, as if nothing had been written"
-      let calls = Interner([than, newer, before].compactMap { $0 }.filter { $0 != read }).elements + [read]
-      return finding(name, key, calls, "\(words(read)) began after \(words(before)) had ended\(age)")
+        "\(summary(read)) contains \(element.inHistory), which was never added")
+    case .stale(let read, let predecessor, let newer, let older, let isSameProcess):
+      let isWrite = history.calls[predecessor].output == .none && history.calls[predecessor].input != .none
+      let sessionGuarantee = isWrite ? "read your writes" : "monotonic reads"
+      let name = isSameProcess ? sessionGuarantee : "stale read"
+      let evidence =
+        switch older {
+        case nil: ", and saw the initial value, as if nothing had been written"
+        case newer?: ""
+        case let older?: ", which is newer: \(summary(newer)) began after \(summary(older)) had ended"
+        }
+      let witnesses = Interner([older, newer, predecessor].compactMap { $0 }.filter { $0 != read }).elements
+      return finding(
+        name, key, witnesses + [read],
+        "\(summary(read)) began after \(summary(predecessor)) had ended\(evidence)")
     }
   }
 
-  private func finding(_ name: String, _ key: Value?, _ calls: [Int], _ sentence: String) -> Finding {
+  private func finding(_ name: String, _ key: Value?, _ calls: [Int], _ explanation: String) -> Finding {
     let stuck = StuckLinearization(order: [], stuck: calls[calls.count - 1])
-    return Finding(name, key: key, calls: calls, sentence, linearization: stuck)
+    return Finding(name, key: key, calls: calls, explanation, linearization: stuck)
   }
 }
 
 extension History {
-  /// Where a value that was read does not come from: `nobody wrote`, or only an operation that failed.
-  /// Returns that operation too.
-  package func originOfUnwritten(_ read: Int) -> (words: String, failed: [Int]) {
+  /// Explains a read that returned a value that no write could have stored.
+  ///
+  /// - Returns: A clause that completes "saw a value that ...", such as `nobody wrote`, and the failed write
+  ///   that would have stored the value, if there is one.
+  package func originOfUnwritten(_ read: Int) -> (clause: String, failedWrites: [Int]) {
     let key = calls[read].key
     let value = calls[read].found
     let writes = calls.indices.filter { calls[$0].key == key && calls[$0].written != nil }
-    if let failed = writes.first(where: { calls[$0].outcome == .fail && calls[$0].written == value }) {
-      return ("only \(words(of: failed)) would have written", [failed])
+    if let failedWrite = writes.first(where: { calls[$0].outcome == .fail && calls[$0].written == value }) {
+      return ("only \(words(of: failedWrite)) would have written", [failedWrite])
     }
-    let isOtherType = writes.contains { calls[$0].written?.description == value.description }
-    return (
-      "nobody wrote"
-        + (isOtherType
-          ? "; \(value) was written with a different type (number vs. "
-            + "string)" : ""),
-      []
-    )
+    let hasTypeMismatch = writes.contains { calls[$0].written?.description == value.description }
+    let hint = hasTypeMismatch ? "; \(value) was written with a different type (number vs. string)" : ""
+    return ("nobody wrote" + hint, [])
   }
 }
 
@@ -284,7 +314,8 @@ extension Call {
     default: nil
     }
   }
-  /// The value that a completed operation has found.
+
+  /// The value that a successful operation observed: the expected value for a cas, and otherwise the output.
   package var found: Value {
     if function == "cas", case .list(let pair) = input, let old = pair.first { old } else { output }
   }

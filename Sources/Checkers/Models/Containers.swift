@@ -1,11 +1,10 @@
 import Engine
 
-/// The state of a set is a list.
 extension Value {
-  /// The elements of a list; none for any other value.
+  /// The elements if this is a list, and an empty array otherwise.
   var elements: [Value] { if case .list(let elements) = self { elements } else { [] } }
 
-  /// A text that tells apart values with the same description, such as `[1]` and `["1"]`.
+  /// A string that distinguishes values with the same description, such as `[1]` and `["1"]`.
   fileprivate var typedText: String {
     switch self {
     case .text(let text): text.debugDescription
@@ -17,25 +16,33 @@ extension Value {
   }
 }
 
-/// The model of a first-in, first-out queue.
+/// A model of a FIFO queue.
 ///
-/// A drain takes one element after another until it finds the queue empty. Others may act between its steps.
+/// A drain isn't atomic: it dequeues elements one by one until the queue is empty, and other operations can
+/// interleave with it.
 struct Queue: Model {
   enum Action: Hashable, Sendable {
     case enqueue(Value)
-    /// `.some(.none)` found the queue empty. nil means that the result is unknown.
+
+    /// The result is `Value.none` if the queue was empty, and nil if it's unknown.
     case dequeue(Value?)
-    /// The step with this number of the drain that was invoked at this position.
+
+    /// One step of a drain. Steps count from 0, and a drain is identified by the position of its invocation.
     case drain(Value, step: Int, of: Int)
-    /// The last step of a drain, which found the queue empty.
+
+    /// The final step of a drain, which finds the queue empty.
     case endDrain(steps: Int, of: Int)
   }
-  /// The elements, and for each drain that is not over its position and the number of its steps so far.
+
+  /// The queue's state, decoded from a `Value`.
   private struct State {
     var elements: [Value] = []
+
+    /// One `[invocation position, completed steps]` row for each drain in progress.
     var drains: [[Value]] = []
 
     var value: Value { drains.isEmpty ? .list(elements) : .table([elements] + drains) }
+
     init(_ value: Value) {
       switch value {
       case .list(let elements): self.elements = elements
@@ -45,17 +52,20 @@ struct Queue: Model {
       default: break
       }
     }
+
     func steps(of drain: Int) -> Int {
       if case .int(let steps)? = drains.first(where: { $0[0] == .int(drain) })?[1] { steps } else { 0 }
     }
-    /// Notes the steps of a drain; nil when it is over.
+
+    /// Records how many steps a drain has completed. Pass nil when it finishes.
     mutating func note(_ steps: Int?, of drain: Int) {
       drains.removeAll { $0[0] == .int(drain) }
       guard let steps else { return }
-      // Sorted, so that equal states are equal values.
+      // Sort the rows so that equal states encode to equal values.
       drains = (drains + [[.int(drain), .int(steps)]]).sorted { "\($0[0])" < "\($1[0])" }
     }
   }
+
   let initial = Value.list([])
 
   func action(of call: Call) throws(ModelError) -> Action? {
@@ -66,49 +76,53 @@ struct Queue: Model {
     default: throw .unknownFunction(call, model: .queue)
     }
   }
+
   func actions(of call: Call) throws(ModelError) -> [Action] {
     guard call.function == "drain" else { return try action(of: call).map { [$0] } ?? [] }
     guard call.outcome == .ok else { return [] }
-    let taken = call.output.elements
-    guard call.output == .none || call.output == .list(taken) else {
+    let drainedElements = call.output.elements
+    guard call.output == .none || call.output == .list(drainedElements) else {
       throw .malformed(call, expected: "drain -> [values]")
     }
-    return taken.enumerated().map { .drain($1, step: $0, of: call.invoked) }
-      + [.endDrain(steps: taken.count, of: call.invoked)]
+    return drainedElements.enumerated().map { .drain($1, step: $0, of: call.invoked) }
+      + [.endDrain(steps: drainedElements.count, of: call.invoked)]
   }
 
   func step(_ state: Value, _ action: Action) -> Value? {
-    var after = State(state)
+    var newState = State(state)
     switch action {
-    case .enqueue(let value): after.elements.append(value)
-    case .dequeue(nil): after.elements = Array(after.elements.dropFirst())
-    case .dequeue(Value.none?): return after.elements.isEmpty ? state : nil
+    case .enqueue(let value): newState.elements.append(value)
+    case .dequeue(nil): newState.elements = Array(newState.elements.dropFirst())
+    case .dequeue(Value.none?): return newState.elements.isEmpty ? state : nil
     case .dequeue(let value?):
-      guard after.elements.first == value else { return nil }
-      after.elements.removeFirst()
+      guard newState.elements.first == value else { return nil }
+      newState.elements.removeFirst()
     case .drain(let value, let step, let drain):
-      guard after.elements.first == value, after.steps(of: drain) == step else { return nil }
-      after.elements.removeFirst()
-      after.note(step + 1, of: drain)
+      guard newState.elements.first == value, newState.steps(of: drain) == step else { return nil }
+      newState.elements.removeFirst()
+      newState.note(step + 1, of: drain)
     case .endDrain(let steps, let drain):
-      guard after.elements.isEmpty, after.steps(of: drain) == steps else { return nil }
-      after.note(nil, of: drain)
+      guard newState.elements.isEmpty, newState.steps(of: drain) == steps else { return nil }
+      newState.note(nil, of: drain)
     }
-    return after.value
+    return newState.value
   }
+
   func isReadOnly(_ action: Action) -> Bool { action == .dequeue(.some(.none)) }
   func words(_ state: Value) -> String { Value.list(State(state).elements).description }
 }
 
-/// The model of a set of values.
+/// A model of a set. The state is a sorted list, so equal sets have equal states.
 struct SetModel: Model {
   enum Action: Hashable, Sendable {
     case add(Value), remove(Value)
-    /// A read of the whole set, sorted.
+
+    /// A read of the entire set, with the elements sorted.
     case read([Value])
+
     case contains(Value, Bool)
   }
-  /// The list is sorted, so that equal sets are equal states.
+
   let initial = Value.list([])
 
   func action(of call: Call) throws(ModelError) -> Action? {
@@ -122,13 +136,14 @@ struct SetModel: Model {
       guard case .list(let values) = call.output else { throw .malformed(call, expected: "read -> [values]") }
       return .read(Self.sorted(values))
     case ("contains", _):
-      guard case .bool(let isThere) = call.output else {
+      guard case .bool(let isMember) = call.output else {
         throw .malformed(call, expected: "contains value -> true or false")
       }
-      return .contains(call.input, isThere)
+      return .contains(call.input, isMember)
     default: throw .unknownFunction(call, model: .set)
     }
   }
+
   func step(_ state: Value, _ action: Action) -> Value? {
     let elements = state.elements
     switch action {
@@ -138,12 +153,14 @@ struct SetModel: Model {
       return .list(elements[..<position] + [value] + elements[position...])
     case .remove(let value): return .list(elements.filter { $0 != value })
     case .read(let values): return values == elements ? state : nil
-    case .contains(let value, let isThere): return elements.contains(value) == isThere ? state : nil
+    case .contains(let value, let isMember): return elements.contains(value) == isMember ? state : nil
     }
   }
-  /// Sorts the values and drops duplicates.
+
+  /// Returns the values sorted and without duplicates.
   private static func sorted(_ values: [Value]) -> [Value] { Interner(values).elements.sorted(by: precedes) }
-  /// A total order: integers by value, then everything else by its text.
+
+  /// A total order on values: integers first, numerically, and then everything else by description.
   private static func precedes(_ a: Value, _ b: Value) -> Bool {
     switch (a, b) {
     case (.int(let a), .int(let b)): return a < b
@@ -155,6 +172,7 @@ struct SetModel: Model {
       return left == right ? a.typedText < b.typedText : left < right
     }
   }
+
   func isReadOnly(_ action: Action) -> Bool {
     switch action {
     case .add, .remove: false
@@ -163,13 +181,15 @@ struct SetModel: Model {
   }
 }
 
-/// The model of a counter with `add` and `read`.
+/// A model of a counter that supports `add` and `read`.
 struct Counter: Model {
   enum Action: Hashable, Sendable {
     case add(Int)
     case read(Int)
   }
+
   let initial: Value
+
   init(initial: Value = .int(0)) { self.initial = initial }
 
   func action(of call: Call) throws(ModelError) -> Action? {
@@ -185,6 +205,7 @@ struct Counter: Model {
     default: throw .unknownFunction(call, model: .counter)
     }
   }
+
   func step(_ state: Value, _ action: Action) -> Value? {
     guard case .int(let sum) = state else { return nil }
     switch action {
@@ -192,5 +213,6 @@ struct Counter: Model {
     case .read(let number): return number == sum ? state : nil
     }
   }
+
   func isReadOnly(_ action: Action) -> Bool { if case .read = action { true } else { false } }
 }

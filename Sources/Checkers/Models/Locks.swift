@@ -1,9 +1,8 @@
 import Engine
 
-/// The model of a lock that at most one process can hold.
+/// A model of a lock that at most one process can hold. The state is true while the lock is held.
 struct Mutex: Model {
   enum Action: Hashable, Sendable { case acquire, release }
-  /// Whether the lock is held.
   let initial = Value.bool(false)
 
   func action(of call: Call) throws(ModelError) -> Action? {
@@ -14,25 +13,29 @@ struct Mutex: Model {
     default: throw .unknownFunction(call, model: .mutex)
     }
   }
+
   func step(_ state: Value, _ action: Action) -> Value? {
-    let after = Value.bool(action == .acquire)
-    return after == state ? nil : after
+    let newState = Value.bool(action == .acquire)
+    return newState == state ? nil : newState
   }
+
   func isReadOnly(_ action: Action) -> Bool { false }
   func words(_ state: Value) -> String { state == .bool(true) ? "held" : "free" }
 }
 
-/// The model of a lock that knows its holder. Each acquire returns a fencing token, which is greater than all
-/// tokens before it.
+/// A model of a lock that only its holder can release. Each acquire returns a fencing token that's greater
+/// than all earlier tokens.
 ///
-/// Source: fencing tokens, Kleppmann, How to do distributed locking, 2016.
+/// Source: Kleppmann, How to do distributed locking, 2016.
 struct FencedLock: Model {
   enum Action: Hashable, Sendable {
-    /// `token` is nil when the client never learned it.
+    /// `token` is nil if the client never received a response.
     case acquire(by: Int, token: Int?)
+
     case release(by: Int)
   }
-  /// The holder, and the greatest token that a client has learned so far.
+
+  /// The state is a pair: the holder, and the highest token that any client has received.
   let initial = Value.list([.none, .int(.min)])
 
   func action(of call: Call) throws(ModelError) -> Action? {
@@ -48,22 +51,28 @@ struct FencedLock: Model {
     default: throw .unknownFunction(call, model: .fencedLock)
     }
   }
+
   func step(_ state: Value, _ action: Action) -> Value? {
-    let (holder, last) = parts(of: state)
+    let (holder, lastToken) = parts(of: state)
     switch action {
     case .acquire(let process, let token):
-      guard holder == .none, token.map({ $0 > last }) ?? true else { return nil }
-      return .list([.int(process), .int(token ?? last)])
-    case .release(let process): return holder == .int(process) ? .list([.none, .int(last)]) : nil
+      guard holder == .none else { return nil }
+      if let token, token <= lastToken { return nil }
+      return .list([.int(process), .int(token ?? lastToken)])
+    case .release(let process): return holder == .int(process) ? .list([.none, .int(lastToken)]) : nil
     }
   }
+
   private func parts(of state: Value) -> (holder: Value, token: Int) {
     guard case .list(let parts) = state, case .int(let token)? = parts.last else { return (.none, .min) }
     return (parts[0], token)
   }
+
   func isReadOnly(_ action: Action) -> Bool { false }
+
   func words(_ state: Value) -> String {
-    let (holder, last) = parts(of: state)
-    return (holder == .none ? "free, " : "held, ") + (last == .min ? "no token yet" : "last token \(last)")
+    let (holder, lastToken) = parts(of: state)
+    return (holder == .none ? "free, " : "held, ")
+      + (lastToken == .min ? "no token yet" : "last token \(lastToken)")
   }
 }

@@ -15,21 +15,21 @@ extension Register {
     }
   }
 
-  /// Returns for each operation whether the search can leave it out: an append without an answer, whose value
-  /// no read has seen. Returns nil if this register is no log.
+  /// Returns a flag for each call that says whether it's an append with an unknown outcome whose value no
+  /// read observed. Returns nil unless this register is a log.
   ///
-  /// A read returns the whole list, so such an append came after all reads or never. Left in, n of them make
-  /// the search try n! lists.
+  /// Reads return the entire list, so such an append took effect after every read or not at all, and the
+  /// search can ignore it. Otherwise, n of them would make the search try n! lists.
   func unseenAppends(in history: History) -> [Bool]? {
     guard name == .log else { return nil }
     let actions = history.calls.map { try? logAction(of: $0) }
-    var seen = Interner<Value>()
+    var observedValues = Interner<Value>()
     for case .read(.list(let values))? in actions {
-      for value in values { _ = seen.number(of: value) }
+      for value in values { _ = observedValues.number(of: value) }
     }
     return zip(history.calls, actions).map { call, action in
       guard call.outcome == .unknown, case .append(let value)? = action else { return false }
-      return seen.find(value) == nil
+      return observedValues.find(value) == nil
     }
   }
 

@@ -1,22 +1,30 @@
 import Engine
 
-/// The sequential specification of an object: how each operation changes its state, and what it may return.
+/// The sequential specification of an object: how each operation changes its state and what it may return.
 ///
-/// `step` is a pure function: equal states and actions give equal results. Every model has a `Value` as its
-/// state, so the code that handles states is compiled once for all models.
+/// `step` must be pure, because its results are cached. Every model represents its state as a `Value`, so the
+/// code that handles states is compiled only once.
 package protocol Model: Sendable {
-  /// An operation with its argument, and with its result if that is known.
+  /// An operation together with its argument and, if known, its result.
   associatedtype Action: Hashable & Sendable
+
+  /// The state before any operation.
   var initial: Value { get }
-  /// The action of a call; nil when the call cannot affect the order, for example because it failed.
+
+  /// Returns the action for a call, or nil if the call doesn't constrain the order (say, because it failed).
   func action(of call: Call) throws(ModelError) -> Action?
-  /// The actions of a call that does several things one after another, between which others may act.
+
+  /// Returns the atomic steps of a call. Other operations may interleave with them. The default is the single
+  /// result of `action(of:)`, if any.
   func actions(of call: Call) throws(ModelError) -> [Action]
-  /// The state after an action; nil when the action, or its result, is impossible in this state.
+
+  /// Returns the state after an action, or nil if the action or its result is impossible in `state`.
   func step(_ state: Value, _ action: Action) -> Value?
-  /// Whether the action never changes the state.
+
+  /// Returns whether the action leaves every state unchanged.
   func isReadOnly(_ action: Action) -> Bool
-  /// The state as text for people.
+
+  /// Formats a state for a report.
   func words(_ state: Value) -> String
 }
 
@@ -24,49 +32,56 @@ extension Model {
   package func actions(of call: Call) throws(ModelError) -> [Action] {
     try action(of: call).map { [$0] } ?? []
   }
+
   package func words(_ state: Value) -> String { state.description }
 }
 
-/// An operation that a model does not support.
+/// An error for an operation that a model doesn't support.
 package enum ModelError: Error, Equatable, Sendable {
   /// The model has no operation with this name.
   case unknownFunction(Call, model: ModelName)
-  /// The argument or the result has the wrong form. `expected` describes the right one.
+
+  /// The argument or result has the wrong shape. `expected` describes the correct one.
   case malformed(Call, expected: String)
 
+  /// The offending call.
   package var call: Call {
     switch self {
     case .unknownFunction(let call, _), .malformed(let call, _): call
     }
   }
+
   package var description: String {
     switch self {
     case .unknownFunction(let call, let model):
-      let known = model.functions
-      let others = ModelName.allCases.filter { $0.functions.contains(call.function) }.map(\.rawValue)
+      let functions = model.functions
+      let otherModels = ModelName.allCases.filter { $0.functions.contains(call.function) }.map(\.rawValue)
       return "the model \(model.rawValue) has no operation \(quotedForMessage(call.function))"
-        + didYouMean(call.function, among: known) + "; it has \(known.joined(separator: ", "))"
-        + (others.isEmpty
-          ? "" : "; \(quotedForMessage(call.function)) belongs to \(others.joined(separator: ", "))")
+        + didYouMean(call.function, among: functions) + "; it has \(functions.joined(separator: ", "))"
+        + (otherModels.isEmpty
+          ? "" : "; \(quotedForMessage(call.function)) belongs to \(otherModels.joined(separator: ", "))")
     case .malformed(let call, let expected):
       return "found \(quotedForMessage(call.words)), expected \(expected)"
     }
   }
 }
 
-/// The models that a history can be checked against, by their names on the command line.
+/// The models that a history can be checked against. The raw values are their command-line names.
 package enum ModelName: String, CaseIterable, Hashable, Sendable {
   case register
-  /// A register with compare-and-set. As in Knossos, a cas that failed says nothing about the value.
+
+  /// A register with compare-and-set. As in Knossos, a failed cas reveals nothing about the value.
   case casRegister = "cas-register"
-  /// The same, but a cas that failed proves that the register held another value, as in Porcupine's
-  /// model of etcd.
+
+  /// Like `casRegister`, but a failed cas proves that the value didn't match, as in Porcupine's etcd model.
   case etcdRegister = "etcd-register"
+
   case kvAppend = "kv-append"
   case queue, mutex, set, counter
   case fencedLock = "fenced-lock"
   case log
 
+  /// The names of the operations that the model supports.
   package var functions: [String] {
     switch self {
     case .register: ["read", "write"]
@@ -79,6 +94,8 @@ package enum ModelName: String, CaseIterable, Hashable, Sendable {
     case .log: ["append", "write", "read"]
     }
   }
+
+  /// A one-line description for help text.
   package var sentence: String {
     switch self {
     case .register: "a single value that can be written and read"

@@ -1,18 +1,22 @@
 import Engine
 
-/// The model of a register with `read`, `write` and `cas`, and of a log, which is a register whose
-/// writes append.
+/// A model of a register that supports `read`, `write` and `cas`. It also models a log, which is a register
+/// whose writes append.
 struct Register: Model, Equatable {
   enum Action: Hashable, Sendable {
     case read(Value)
     case write(Value)
+
     /// `succeeded` is nil when the result is unknown.
     case cas(old: Value, new: Value, succeeded: Bool?)
-    /// Only a log has this action.
+
+    /// Used only by logs.
     case append(Value)
   }
+
   let name: ModelName
   let initial: Value
+
   init(_ name: ModelName, initial: Value = .none) {
     self.name = name
     self.initial = name == .log ? .list([]) : initial
@@ -39,12 +43,12 @@ struct Register: Model, Equatable {
 
   func step(_ state: Value, _ action: Action) -> Value? {
     switch action {
-    case .read(let seen): return seen == state ? state : nil
+    case .read(let result): return result == state ? state : nil
     case .write(let value): return value
     case .cas(let old, let new, let succeeded):
-      let fits = state == old
-      if let succeeded, succeeded != fits { return nil }
-      return fits ? new : state
+      let isMatch = state == old
+      if let succeeded, succeeded != isMatch { return nil }
+      return isMatch ? new : state
     case .append(let value): return appended(value, to: state)
     }
   }
@@ -55,5 +59,6 @@ struct Register: Model, Equatable {
     default: false
     }
   }
+
   func words(_ state: Value) -> String { state == .none ? "nil" : state.description }
 }

@@ -3,11 +3,12 @@ import Checkers
 import Engine
 import Testing
 
+/// Returns the explanation for the anomaly called `name` in the timeline `text`.
 private func sentence(_ kind: Transactions.Kind, _ text: String, _ name: String) throws -> String {
   try #require(try TransactionTimeline(kind, text).check().findings.first { $0.name == name }).sentence
 }
 
-private let sentences: [(Transactions.Kind, String, String, String)] = [
+private let sentences: [(kind: Transactions.Kind, anomaly: String, timeline: String, expected: String)] = [
   (
     .listAppend, "G0", "a: ax1 ay1; b: ax2 ay2; c: rx12 ry21",
     "T2 appended 2 to x after T1's 1; T1 appended 1 to y after T2's 2; so each must come "
@@ -87,9 +88,9 @@ private let sentences: [(Transactions.Kind, String, String, String)] = [
 ]
 
 @Suite struct TransactionSentences {
-  @Test func eachEdgeOfACycleHasItsReason() throws {
-    let skew = TransactionTimeline(.listAppend, "a: rx1 ay1; b: ry ax2; c: ax1")
-    let finding = try #require(try skew.check(.serializable).findings.first)
+  @Test func `each edge of a cycle has a reason`() throws {
+    let writeSkew = TransactionTimeline(.listAppend, "a: rx1 ay1; b: ry ax2; c: ax1")
+    let finding = try #require(try writeSkew.check(.serializable).findings.first)
     #expect(
       finding.cycle.map(\.reason)
         == [
@@ -101,10 +102,9 @@ private let sentences: [(Transactions.Kind, String, String, String)] = [
         + " so each must come before the other.")
   }
 
-  @Test func theReasonsNameWhatWasReadAndWritten() throws {
+  @Test func `explanations name the values that were read and written`() throws {
     for (kind, name, text, expected) in sentences {
-      let sentence = try sentence(kind, text, name)
-      #expect(sentence == expected, "\(name)")
+      #expect(try sentence(kind, text, name) == expected, "\(name)")
     }
   }
 }
@@ -120,20 +120,23 @@ private let sentences: [(Transactions.Kind, String, String, String)] = [
     do throws(TransactionError) {
       _ = try Transactions.check(History([call], processes: ["a"]), as: kind)
       return nil
-    } catch { return error.description }
+    } catch {
+      return error.description
+    }
   }
+
   private func step(_ name: String, _ value: Value = .none) -> Value {
     .list([.text(name), .text("x"), value])
   }
 
-  @Test func aColonBeforeANameDoesNotMatter() throws {
+  @Test func `a leading colon in an operation's name is ignored`() throws {
     let steps: [Value] = [step(":append", .int(1)), step(":r", .list([.int(1)]))]
-    let asked: [Value] = [step(":append", .int(1)), step(":r")]
-    #expect(problem(.listAppend, .list(asked), .list(steps)) == nil)
+    let invocation: [Value] = [step(":append", .int(1)), step(":r")]
+    #expect(problem(.listAppend, .list(invocation), .list(steps)) == nil)
     #expect(problem(.register, .list([step(":w", .int(1))])) == nil)
   }
 
-  @Test func whatIsNoTransactionIsRefusedWithItsLine() {
+  @Test func `an invalid transaction is rejected with its line number`() {
     #expect(
       problem(.listAppend, .none, function: "read")
         == "line 3: found the operation \"read\", expected only transactions (:f :txn); a model such as "
