@@ -4,7 +4,7 @@ import Sessions
 /// The exit status of a subcommand. Scripts rely on these numbers.
 package enum ExitStatus: Int32, CaseIterable {
   case checkFailed = 1
-  /// The check was not complete, and found nothing wrong so far.
+  /// The check couldn't be completed, but found no violations.
   case unknown = 2
   case usage = 64
   case badInput = 65
@@ -12,7 +12,7 @@ package enum ExitStatus: Int32, CaseIterable {
   case noTerminal = 69
   case internalError = 70
 
-  /// The meaning of the status, for `netsplit help commands`.
+  /// What the status means, as shown by `netsplit help commands`.
   package var sentence: String {
     switch self {
     case .checkFailed: "a check failed, or a guarantee was violated"
@@ -25,12 +25,13 @@ package enum ExitStatus: Int32, CaseIterable {
     }
   }
 
-  /// Prints the message on standard error. Returns the error that ends the subcommand with this status.
+  /// Prints the message to standard error, and returns an error to throw in order to exit with this status.
   package func error(_ message: String) -> any Error {
     warn("netsplit: \(message)")
     return ExitCode(rawValue)
   }
-  /// The same for a message that begins with a place in a file. Editors understand
+
+  /// Like `error(_:)`, but omits the `netsplit:` prefix so that editors can parse a message of the form
   /// `file:line:column: message`.
   package func error(at message: String) -> any Error {
     warn(message)
@@ -38,12 +39,14 @@ package enum ExitStatus: Int32, CaseIterable {
   }
 }
 
-/// Opens a text file.
+/// Reads a text file, printing an error message if that fails.
 ///
-/// - Throws: An exit code of 66 if the file can't be opened, or 65 if it isn't text.
-package func open(_ path: String, mayBeCut: Bool = false) throws -> TextFile {
+/// - Parameter mayBeTruncated: Whether the file may end in the middle of a character, as an append-only file
+///   can.
+/// - Throws: Exit code 66 if the file can't be opened, or 65 if it isn't valid text.
+package func open(_ path: String, mayBeCut mayBeTruncated: Bool = false) throws -> TextFile {
   do {
-    return try TextFile(reading: path, mayBeCut: mayBeCut)
+    return try TextFile(reading: path, mayBeCut: mayBeTruncated)
   } catch {
     if case .cannotOpen = error { throw ExitStatus.cannotOpen.error(at: error.description) }
     throw ExitStatus.badInput.error(at: error.description)

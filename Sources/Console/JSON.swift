@@ -2,17 +2,19 @@ import Platform
 import Engine
 import Sessions
 
-/// Prints JSON with sorted keys, so that equal results are equal texts.
+/// Prints a value as JSON. Keys are sorted, so that equal values always produce identical output.
 package func printJSON(_ content: some Encodable) throws {
   let encoder = JSONEncoder()
   encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-  // The encoder escapes only ASCII's first 32 control characters, but terminals obey others too.
+  // The encoder escapes only the first 32 control characters, but terminals interpret others too.
   say(escapingControls(String(decoding: try encoder.encode(content), as: UTF8.self), keepsNewlines: true))
 }
 
-/// A value of a simulation as JSON. Times are in microseconds, percentages in parts per million.
+/// Encodes a simulation `Value` as JSON. Times are in microseconds, percentages are in parts per million, and
+/// non-finite numbers become null.
 package struct JSONValue: Encodable {
   package let value: Value
+
   package init(_ value: Value) { self.value = value }
 
   package func encode(to encoder: any Encoder) throws {

@@ -11,20 +11,23 @@ package func prepareStreams() {
   for (stream, mode) in placeholders where !stream.isOpen {
     _ = try? FileDescriptor.open("/dev/null", mode)
   }
-  // Exceeding the file size limit then fails the write, which we can report, instead of killing us.
+  // Ignore SIGXFSZ, so that exceeding the file size limit causes a write error instead of killing us.
   Signal.fileSizeLimitExceeded.ignore()
 }
 
-/// Prints a line at once, even when standard output is a file, so that somebody can follow it. When it cannot
-/// be written, the program ends: its output would have a hole.
-package func say(_ line: String = "", ending: String = "\n") {
+/// Writes a line to standard output without buffering, so that redirected output can be followed live. Exits
+/// if the write fails, rather than continue with incomplete output.
+package func say(_ line: String = "", ending terminator: String = "\n") {
   do {
-    try FileDescriptor.standardOutput.writeAllBlocking(line + ending)
-  } catch { exitAfterOutputFailure(error) }
+    try FileDescriptor.standardOutput.writeAllBlocking(line + terminator)
+  } catch {
+
+    exitAfterOutputFailure(error)
+  }
 }
 
-/// Prints a message on standard error. It may quote arguments, file names or the environment, so it goes
-/// through `printable` first.
+/// Prints a message to standard error. Control characters are escaped, because the message may quote
+/// arguments, file names or environment variables.
 package func warn(_ message: String) { writeToStandardError(printable(message) + "\n") }
 
 /// Writes to standard error without removing escape sequences. Use it only for the program's own text.
@@ -32,21 +35,24 @@ package func writeToStandardError(_ text: String) {
   try? FileDescriptor.standardError.writeAllBlocking(text)
 }
 
-/// Returns the text with its line breaks, but with no other character that a terminal would act on.
+/// Escapes every character that a terminal might interpret, except for newlines.
 package func printable(_ text: String) -> String {
   text.split(separator: "\n", omittingEmptySubsequences: false).map { shownPath(String($0)) }
     .joined(separator: "\n")
 }
 
-/// Writes out what the standard library still holds back of `print`. Call it before the program ends.
+/// Flushes any output that `print` has buffered. Call this before exiting.
 package func finishOutput() {
   do {
     try CurrentProcess.flushOutput()
-  } catch { exitAfterOutputFailure(error) }
+  } catch {
+
+    exitAfterOutputFailure(error)
+  }
 }
 
 private func exitAfterOutputFailure(_ error: any Error) -> Never {
-  // The reader has seen enough, like `head`. Exit quietly with SIGPIPE, even if our parent ignored it.
+  // The reader closed the pipe, as `head` does. Exit quietly with SIGPIPE, even if our parent ignored it.
   if error as? Errno == .brokenPipe { Signal.brokenPipe.raiseWithDefaultAction() }
   warn("netsplit: can't write to standard output: \(error)")
   CurrentProcess.exitImmediately(status: ExitStatus.cannotOpen.rawValue)

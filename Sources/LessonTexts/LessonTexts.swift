@@ -1,2 +1,2 @@
-/// The texts of the folder of lessons as they were when the program was built.
+/// The contents of the lessons folder at build time. The `EmbedLessons` plugin generates the `all` property.
 package enum LessonTexts {}

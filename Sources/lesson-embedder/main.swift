@@ -1,6 +1,6 @@
 import Foundation
 
-// Writes a Swift file that contains the texts of lessons. The name of a text is its path below FOLDER.
+// Generates a Swift file that contains the given lessons, each identified by its path relative to FOLDER.
 // Usage: lesson-embedder OUTPUT FOLDER FILE...
 
 func fail(_ message: String) -> Never {
@@ -8,19 +8,19 @@ func fail(_ message: String) -> Never {
   exit(1)
 }
 
-/// The text as a Swift string literal on one line.
+/// Returns the text as a single-line Swift string literal.
 func quoted(_ text: String) -> String {
-  var out = "\""
+  var literal = "\""
   for scalar in text.unicodeScalars {
     switch scalar {
-    case "\n": out += "\\n"
-    case "\"", "\\": out += "\\\(scalar)"
+    case "\n": literal += "\\n"
+    case "\"", "\\": literal += "\\\(scalar)"
     case _ where scalar.value < 32 || scalar.value == 127:
-      out += "\\u{\(String(scalar.value, radix: 16))}"
-    default: out.unicodeScalars.append(scalar)
+      literal += "\\u{\(String(scalar.value, radix: 16))}"
+    default: literal.unicodeScalars.append(scalar)
     }
   }
-  return out + "\""
+  return literal + "\""
 }
 
 let arguments = CommandLine.arguments.dropFirst()
@@ -33,7 +33,8 @@ var source = """
     package static let all: [(path: String, text: String)] = [
 
   """
-// README files are for authors, and are no lessons.
+
+// READMEs are documentation for authors, not lessons.
 for path in arguments.dropFirst(2) where !path.hasSuffix("/README.md") {
   guard path.hasPrefix(folder + "/") else { fail("\(path): error: lies outside of \(folder)") }
   guard let bytes = FileManager.default.contents(atPath: path) else { fail("\(path): error: cannot be read") }

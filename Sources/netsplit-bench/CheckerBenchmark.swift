@@ -17,23 +17,26 @@ struct CheckerBenchmark: ParsableCommand {
 
   func run() throws {
     let histories = try files.map(read)
-    var ours: [Int] = []
-    var theirs: [Int] = []
+    var ownTimes: [Int] = []
+    var peerTimes: [Int] = []
+    // Warm up.
     _ = try measure(histories)
     for _ in 0..<runs.count {
-      ours.append(try measure(histories).microseconds)
-      if let peer { theirs.append(try run(peer)) }
+      ownTimes.append(try measure(histories).microseconds)
+      if let peer { peerTimes.append(try run(peer)) }
     }
     let steps = try measure(histories).steps
-    print("total_us=\(median(ours)) steps=\(steps)", terminator: theirs.isEmpty ? "\n" : " ")
-    guard !theirs.isEmpty else { return }
-    let ratios = zip(theirs, ours).map { Double($0) / Double(max(1, $1)) }
-    print("peer_us=\(median(theirs)) times_as_fast=\(decimals(1, of: median(ratios)))")
+    print("total_us=\(median(ownTimes)) steps=\(steps)", terminator: peerTimes.isEmpty ? "\n" : " ")
+    guard !peerTimes.isEmpty else { return }
+    let ratios = zip(peerTimes, ownTimes).map { Double($0) / Double(max(1, $1)) }
+    print("peer_us=\(median(peerTimes)) times_as_fast=\(decimals(1, of: median(ratios)))")
   }
 
   private func read(_ path: String) throws -> History {
     let text = try open(path).text
-    do { return try HistoryText.read(text) } catch {
+    do {
+      return try HistoryText.read(text)
+    } catch {
       throw ExitStatus.badInput.error(at: located(path, error))
     }
   }
@@ -48,9 +51,10 @@ struct CheckerBenchmark: ParsableCommand {
     return (Int(seconds(time) * 1e6), steps)
   }
 
+  /// Runs the peer program on the same files, and returns the time it reports in microseconds.
   private func run(_ peer: String) throws -> Int {
-    let words = ([peer] + files).map { "'" + $0.replacing("'", with: #"'\''"#) + "'" }
-    let command = (peer.contains("/") ? "" : "./") + words.joined(separator: " ")
+    let quotedArguments = ([peer] + files).map { "'" + $0.replacing("'", with: #"'\''"#) + "'" }
+    let command = (peer.contains("/") ? "" : "./") + quotedArguments.joined(separator: " ")
     guard FileManager.default.isExecutableFile(atPath: peer), let text = try? output(ofShellCommand: command)
     else {
       throw ExitStatus.cannotOpen.error("--peer \(shownPath(peer)): can't be run")

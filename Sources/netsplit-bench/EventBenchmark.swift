@@ -16,10 +16,10 @@ struct EventBenchmark: ParsableCommand {
 
   func run() {
     var counts = ""
-    let speeds = (0...runs.count).map { turn in
+    let speeds = (0...runs.count).map { iteration in
       var world = Playback(workload.scenario).world
       let time = ContinuousClock().measure { _ = world.run(until: .distant, mostEvents: workload.events) }
-      if turn == runs.count {
+      if iteration == runs.count {
         let deliveries = (0..<world.traceCount).count { world.traceKind($0) == .receive }
         counts = "deliveries=\(deliveries) trace_bytes=\(world.traceBytes)"
       }
@@ -42,22 +42,23 @@ struct SpecializationCheck: ParsableCommand {
   private static let minimumRatio = 0.2
 
   func run() throws {
-    var slow: [String] = []
+    var slowWorkloads: [String] = []
     for workload in Workload.allCases {
       let ratios = (0..<3).map { _ in
-        let bare = Double(BareHeap.events) / seconds(ContinuousClock().measure(BareHeap.run))
+        let heapSpeed = Double(BareHeap.events) / seconds(ContinuousClock().measure(BareHeap.run))
         var world = Playback(workload.scenario).world
         let time = ContinuousClock().measure { _ = world.run(until: .distant, mostEvents: 200_000) }
-        return Double(world.eventCount) / seconds(time) / bare
+        return Double(world.eventCount) / seconds(time) / heapSpeed
       }
-      let best = ratios.max() ?? 0
-      print("\(workload.rawValue) ratio_to_bare_heap=\(decimals(2, of: best))")
-      if best < Self.minimumRatio { slow.append(workload.rawValue) }
+      let bestRatio = ratios.max() ?? 0
+      print("\(workload.rawValue) ratio_to_bare_heap=\(decimals(2, of: bestRatio))")
+      if bestRatio < Self.minimumRatio { slowWorkloads.append(workload.rawValue) }
     }
-    guard slow.isEmpty else {
+    guard slowWorkloads.isEmpty else {
       throw ExitStatus.checkFailed.error(
-        "\(slow.joined(separator: ", ")) ran at less than \(Self.minimumRatio) times the speed of a bare "
-          + "heap. Is Engine still built with -cross-module-optimization, and is its generic code public?")
+        "\(slowWorkloads.joined(separator: ", ")) ran at less than \(Self.minimumRatio) times the speed "
+          + "of a bare heap. Is Engine still built with -cross-module-optimization, "
+          + "and is its generic code public?")
     }
   }
 }

@@ -14,6 +14,7 @@ struct KeyBenchmark: ParsableCommand {
 
   @Option(name: .customLong("seconds"), help: "The length of the run, in simulated seconds.") var length = 10
 
+  /// The cost of one key press or command line.
   private struct Timing {
     let name: String
     /// The CPU time to handle the key, which the app spends in the background.
@@ -21,9 +22,11 @@ struct KeyBenchmark: ParsableCommand {
     /// The CPU time to draw the next frame.
     let frame: Duration
   }
+
   private static let size = Size(120, 36)
   /// Actions that quit, suspend or repaint, which need a real terminal.
   private static let skippedActions: [Action] = [.leaveAtOnce, .suspend, .repaint]
+
   private static let lines = [
     "find no such text", "why", "bookmark a", "replay a as b with set rule majority", "compare a b",
     "seek start",
@@ -34,6 +37,7 @@ struct KeyBenchmark: ParsableCommand {
     try Self.printSlowestKeys(afterSeconds: length)
   }
 
+  /// Simulates a run of this many seconds, then prints the slowest key presses and frames at its end.
   static func printSlowestKeys(afterSeconds length: Int) throws {
     var app = App(
       files: PersonalFiles(environment: [:]), shelf: LessonShelf(.current(folder: nil), systems: .netsplit),
@@ -42,46 +46,52 @@ struct KeyBenchmark: ParsableCommand {
     try app.open(system: "heartbeat-failover")
     Self.type("seek \(length)s", into: &app)
     while app.isWorking { app.work() }
-    var all: [Timing] = []
+    var timings: [Timing] = []
     for panel in PanelID.allCases where !PanelID.bars.contains(panel) {
-      var focused = app
-      Self.type("view \(panel.rawValue)", into: &focused)
-      Self.type("focus \(panel.rawValue)", into: &focused)
+      var focusedApp = app
+      Self.type("view \(panel.rawValue)", into: &focusedApp)
+      Self.type("focus \(panel.rawValue)", into: &focusedApp)
       for row in CommandTable.rows where row.panel == nil || row.panel == panel {
         guard let key = row.keys.first, !Self.skippedActions.contains(row.action) else { continue }
-        all.append(Self.measure("\(panel.rawValue) \(key)", focused) { _ = $0.update(key) })
+        timings.append(Self.measure("\(panel.rawValue) \(key)", focusedApp) { _ = $0.update(key) })
       }
     }
-    var prompted = app
+    var commandApp = app
     for line in Self.lines {
-      all.append(Self.measure(":\(line)", prompted) { Self.type(line, into: &$0) })
-      Self.type(line, into: &prompted)
+      timings.append(Self.measure(":\(line)", commandApp) { Self.type(line, into: &$0) })
+      Self.type(line, into: &commandApp)
     }
-    func text(_ time: Duration) -> String { decimals(1, of: seconds(time) * 1_000) }
-    print("keys=\(all.count) slowest, in ms of background CPU time:")
-    for key in Self.slowest(all, by: \.work).prefix(12) { print("  \(text(key.work))  \(key.name)") }
+    func milliseconds(_ time: Duration) -> String { decimals(1, of: seconds(time) * 1_000) }
+    print("keys=\(timings.count) slowest, in ms of background CPU time:")
+    for timing in Self.slowest(timings, by: \.work).prefix(12) {
+      print("  \(milliseconds(timing.work))  \(timing.name)")
+    }
     print("slowest frames, in ms:")
-    for key in Self.slowest(all, by: \.frame).prefix(4) { print("  \(text(key.frame))  \(key.name)") }
-  }
-  /// Sorts slowest first, keeping only the slowest panel for each key.
-  private static func slowest(_ all: [Timing], by time: KeyPath<Timing, Duration>) -> [Timing] {
-    var seen: Set<Substring> = []
-    return all.sorted { $0[keyPath: time] > $1[keyPath: time] }.filter { timing in
-      let key = timing.name.hasPrefix(":") ? timing.name[...] : timing.name.split(separator: " ")[1]
-      return seen.insert(key).inserted
+    for timing in Self.slowest(timings, by: \.frame).prefix(4) {
+      print("  \(milliseconds(timing.frame))  \(timing.name)")
     }
   }
 
+  /// Sorts slowest first, keeping only the slowest panel for each key.
+  private static func slowest(_ timings: [Timing], by time: KeyPath<Timing, Duration>) -> [Timing] {
+    var seenKeys: Set<Substring> = []
+    return timings.sorted { $0[keyPath: time] > $1[keyPath: time] }.filter { timing in
+      let key = timing.name.hasPrefix(":") ? timing.name[...] : timing.name.split(separator: " ")[1]
+      return seenKeys.insert(key).inserted
+    }
+  }
+
+  /// Enters a command at the `:` prompt.
   private static func type(_ line: String, into app: inout App) {
     for key in [.character(":")] + line.unicodeScalars.map(Key.character) + [.enter] { _ = app.update(key) }
   }
 
-  private static func measure(_ name: String, _ app: App, _ act: (inout App) -> Void) -> Timing {
+  private static func measure(_ name: String, _ app: App, _ action: (inout App) -> Void) -> Timing {
     var app = app
     let start = CurrentProcess.cpuTime
-    act(&app)
-    let worked = CurrentProcess.cpuTime
+    action(&app)
+    let workEnd = CurrentProcess.cpuTime
     _ = app.frame(size)
-    return Timing(name: name, work: worked - start, frame: CurrentProcess.cpuTime - worked)
+    return Timing(name: name, work: workEnd - start, frame: CurrentProcess.cpuTime - workEnd)
   }
 }

@@ -8,10 +8,11 @@ func seconds(_ time: Duration) -> Double {
 func decimals(_ digits: Int, of number: Double) -> String {
   guard number.magnitude < 1e12 else { return "\(number)" }
   let scale = (0..<digits).reduce(1) { scale, _ in scale * 10 }
-  let scaled = Int((number.magnitude * Double(scale)).rounded())
-  return "\(number < 0 ? "-" : "")\(scaled / scale).\(String(scaled % scale + scale).dropFirst())"
+  let scaledValue = Int((number.magnitude * Double(scale)).rounded())
+  return "\(number < 0 ? "-" : "")\(scaledValue / scale).\(String(scaledValue % scale + scale).dropFirst())"
 }
 
+/// Returns the median, or the upper of the two middle values. The collection must not be empty.
 func median<Number: Comparable>(_ numbers: some Collection<Number>) -> Number {
   numbers.sorted()[numbers.count / 2]
 }

@@ -25,57 +25,60 @@ struct ScreenBenchmark: ParsableCommand {
 
   private static let size = Size(120, 36)
   private static let keys = 400
+  private static let controlC = "\u{3}"
 
   func run() throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "netsplit-bench-\(UUID())").path
     try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    let report = folder + "/report"
+    let reportPath = folder + "/report"
     guard FileManager.default.isExecutableFile(atPath: netsplit) else {
       throw ExitStatus.cannotOpen.error("\(shownPath(netsplit)) is missing; run `swift build -c release`")
     }
     let startupTimes = try (0..<9).map { _ in try firstFrame(folder) }
     var screen = try BenchTerminal(
-      program, ["screen-child", report], size: Self.size, state: folder)
+      program, ["screen-child", reportPath], size: Self.size, state: folder)
     screen.read(for: .seconds(max(1, length)))
     // Pause the run, so that only the keys change the picture.
     screen.type(" ")
     screen.read(for: .milliseconds(300))
     let latencies = (0..<Self.keys).map { screen.latency(of: String($0 % 5 + 1)) }.sorted()
-    let before = screen.processorTime
+    let idleStart = screen.processorTime
     screen.read(for: .seconds(1))
-    let still = screen.processorTime - before
-    screen.type("\u{3}")
+    let idleCPUTime = screen.processorTime - idleStart
+    screen.type(Self.controlC)
     screen.waitForEnd()
-    guard let measured = try? String(contentsOfFile: report, encoding: .utf8) else {
+    guard let report = try? String(contentsOfFile: reportPath, encoding: .utf8) else {
       throw ExitStatus.internalError.error("the child process didn't write a report")
     }
-    func text(_ span: Duration) -> String { decimals(3, of: seconds(span) * 1_000) }
-    print(measured.filter { !$0.isNewline }, terminator: " ")
-    print("key_ms_p50=\(text(latencies[Self.keys / 2]))", terminator: " ")
-    print("key_ms_p99=\(text(latencies[Self.keys * 99 / 100]))", terminator: " ")
-    print("first_frame_ms=\(text(median(startupTimes))) still_cpu_ms_per_s=\(text(still))", terminator: "")
-    print(try peer.map { try comparison($0, measured) } ?? "")
+    func milliseconds(_ time: Duration) -> String { decimals(3, of: seconds(time) * 1_000) }
+    print(report.filter { !$0.isNewline }, terminator: " ")
+    print("key_ms_p50=\(milliseconds(latencies[Self.keys / 2]))", terminator: " ")
+    print("key_ms_p99=\(milliseconds(latencies[Self.keys * 99 / 100]))", terminator: " ")
+    print(
+      "first_frame_ms=\(milliseconds(median(startupTimes))) still_cpu_ms_per_s=\(milliseconds(idleCPUTime))",
+      terminator: "")
+    print(try peer.map { try comparison($0, report) } ?? "")
   }
 
   /// Runs the peer and formats its frame costs and their ratios to ours, both back to back and at thirty
   /// frames per second.
-  private func comparison(_ peer: String, _ measured: String) throws -> String {
+  private func comparison(_ peer: String, _ report: String) throws -> String {
     var screen = try BenchTerminal(
       "/bin/sh", ["-c", peer], size: Self.size, state: FileManager.default.temporaryDirectory.path)
     screen.waitForEnd()
-    func figure(_ name: String, in text: String) -> Double? {
-      let word = text.split(whereSeparator: \.isWhitespace).last { $0.hasPrefix(name) }
-      return word.flatMap { Double($0.dropFirst(name.count)) }
+    func metric(_ name: String, in text: String) -> Double? {
+      let field = text.split(whereSeparator: \.isWhitespace).last { $0.hasPrefix(name) }
+      return field.flatMap { Double($0.dropFirst(name.count)) }
     }
-    return try [("", "cpu_ms_per_frame="), ("live_", "live_cpu_ms_per_frame=")].map { way, name in
-      guard let theirs = figure(name, in: screen.outputTail), let ours = figure(name, in: measured) else {
+    return try [("", "cpu_ms_per_frame="), ("live_", "live_cpu_ms_per_frame=")].map { prefix, name in
+      guard let peerCost = metric(name, in: screen.outputTail), let ownCost = metric(name, in: report) else {
         throw ExitStatus.badInput.error(
           "--peer \(peer): expected \(name)N at the end of its output, "
             + "found \(quotedForMessage(screen.outputTail))")
       }
-      return " peer_\(name)\(decimals(3, of: theirs))"
-        + " \(way)times_less=\(decimals(1, of: theirs / ours))"
+      return " peer_\(name)\(decimals(3, of: peerCost))"
+        + " \(prefix)times_less=\(decimals(1, of: peerCost / ownCost))"
     }.joined()
   }
 
@@ -92,10 +95,11 @@ struct ScreenBenchmark: ParsableCommand {
     let start = clock.now
     var screen = try BenchTerminal(
       netsplit, ["learn", "what-is-a-distributed-system"], size: Self.size, state: folder)
-    // The frame arrives in one write, and the terminal queries before it are shorter than this.
+    // The frame arrives in a single write, and the terminal queries that precede it total fewer bytes than
+    // this.
     screen.read(atLeast: 1_500)
     let time = clock.now - start
-    screen.type("\u{3}")
+    screen.type(Self.controlC)
     screen.waitForEnd()
     return time
   }
@@ -120,7 +124,7 @@ struct ScreenBenchmarkChild: ParsableCommand {
     for _ in 0..<60 { try show(&app, on: &terminal) }
     terminal.begin()
     for _ in 0..<Self.frames { try show(&app, on: &terminal) }
-    let steady = terminal.processorTime
+    let backToBackTime = terminal.processorTime
     let traffic = terminal.traffic
     terminal.begin()
     _ = EventLoop.run(&app, on: &terminal)
@@ -128,18 +132,18 @@ struct ScreenBenchmarkChild: ParsableCommand {
     func perFrame(_ time: Duration, _ frames: Int) -> String {
       decimals(3, of: seconds(time) * 1_000 / Double(max(1, frames)))
     }
-    let figures = [
-      "cpu_ms_per_frame=" + perFrame(steady, Self.frames),
+    let metrics = [
+      "cpu_ms_per_frame=" + perFrame(backToBackTime, Self.frames),
       "bytes_per_frame=\(traffic.bytes / Self.frames)",
       "writes_per_frame=" + decimals(2, of: Double(traffic.writes) / Double(Self.frames)),
       "live_cpu_ms_per_frame=" + perFrame(terminal.processorTime, terminal.frames),
     ]
-    try figures.joined(separator: " ").write(toFile: report, atomically: true, encoding: .utf8)
+    try metrics.joined(separator: " ").write(toFile: report, atomically: true, encoding: .utf8)
   }
 
   private static let frames = 600
 
-  /// Plays a thirtieth of a second, and shows the next frame as soon as the terminal accepts it.
+  /// Advances by a thirtieth of a second, and shows the next frame as soon as the terminal accepts it.
   private func show(_ app: inout App, on terminal: inout MeasuredTerminal) throws {
     app.tick(.milliseconds(33))
     let frame = app.frame(terminal.size)
@@ -159,7 +163,7 @@ struct ScreenBenchmarkChild: ParsableCommand {
   }
 }
 
-/// A terminal that measures the cost of frames until the first key.
+/// A terminal wrapper that measures the cost of drawing frames until the first key press.
 private struct MeasuredTerminal: Terminal {
   var terminal: CursesTerminal
   private(set) var frames = 0
@@ -175,6 +179,7 @@ private struct MeasuredTerminal: Terminal {
   }
 
   init(_ terminal: CursesTerminal) { self.terminal = terminal }
+
   var size: Size { terminal.size }
   var capabilities: Capabilities { terminal.capabilities }
 
@@ -186,33 +191,37 @@ private struct MeasuredTerminal: Terminal {
     traffic = (terminal.traffic.writes - start.writes, terminal.traffic.bytes - start.bytes)
     return true
   }
+
   mutating func nextKey(within limit: Duration?) -> Key? {
     let key = terminal.nextKey(within: limit)
     if key != nil { isOver = true }
     return key
   }
+
   mutating func repaint() { terminal.repaint() }
   mutating func setMouse(_ isOn: Bool) -> Bool { terminal.setMouse(isOn) }
   mutating func copy(_ text: String) -> Bool { terminal.copy(text) }
   mutating func suspend() { terminal.suspend() }
 }
 
-/// A program on a pseudo-terminal. This end drains its output and answers queries as xterm would.
+/// Runs a program on a pseudo-terminal, draining its output and answering its queries as xterm would.
 private struct BenchTerminal {
   private let process: TerminalProcess
   private var received = 0
-  /// The end of the program's last output.
+  /// The last 160 characters of the most recently read output.
   private(set) var outputTail = ""
 
-  init(_ path: String, _ arguments: [String], size: Size, state: String) throws {
+  init(_ path: String, _ arguments: [String], size: Size, state stateDirectory: String) throws {
     let environment = [
-      "TERM": "xterm-256color", "LANG": "C.UTF-8", "PATH": "/usr/bin:/bin", "XDG_STATE_HOME": state,
-      "XDG_CONFIG_HOME": state,
+      "TERM": "xterm-256color", "LANG": "C.UTF-8", "PATH": "/usr/bin:/bin", "XDG_STATE_HOME": stateDirectory,
+      "XDG_CONFIG_HOME": stateDirectory,
     ]
     do {
       process = try TerminalProcess(
         [path] + arguments, environment: environment, columns: size.width, rows: size.height)
-    } catch { throw ExitStatus.cannotOpen.error("can't open a pseudo-terminal") }
+    } catch {
+      throw ExitStatus.cannotOpen.error("can't open a pseudo-terminal")
+    }
   }
 
   func type(_ text: String) { _ = try? process.terminal.writeAll(text.utf8) }
@@ -228,28 +237,30 @@ private struct BenchTerminal {
     return time
   }
 
-  mutating func read(for span: Duration) {
+  mutating func read(for duration: Duration) {
     let clock = ContinuousClock()
-    let end = clock.now + span
+    let end = clock.now + duration
     while clock.now < end { take(within: end - clock.now) }
   }
+
   mutating func read(atLeast count: Int) {
     while received < count, take(within: .seconds(5)) {}
   }
 
+  /// Reads one chunk of output. Returns false on timeout or at the end of the output.
   @discardableResult
   private mutating func take(within timeout: Duration) -> Bool {
     guard process.terminal.isReadable(within: timeout),
-      let piece = try? process.terminal.read(upTo: 65_536), !piece.isEmpty
+      let chunk = try? process.terminal.read(upTo: 65_536), !chunk.isEmpty
     else { return false }
-    received += piece.count
-    outputTail = String(String(decoding: piece, as: UTF8.self).suffix(160))
+    received += chunk.count
+    outputTail = String(String(decoding: chunk, as: UTF8.self).suffix(160))
     // Programs ask for the terminal type before they draw, and would stall without an answer.
-    if String(decoding: piece, as: UTF8.self).contains("\u{1B}[c") { type("\u{1B}[?62;22c") }
+    if String(decoding: chunk, as: UTF8.self).contains("\u{1B}[c") { type("\u{1B}[?62;22c") }
     return true
   }
 
-  /// The processor time that the program has used so far.
+  /// The CPU time that the program has used so far.
   var processorTime: Duration { process.cpuTime ?? .zero }
 
   mutating func waitForEnd() {

@@ -21,27 +21,34 @@ struct SeekBenchmark: ParsableCommand {
     let scenario = Workload.raftShaped.scenario
     // The first recording also warms up the allocator, so that the comparison below is fair.
     var session = Session(scenario)
-    let before = peakResidentMegabytes()
+    let baselineMegabytes = peakResidentMegabytes()
     session.advance(by: length)
-    let megabytes = peakResidentMegabytes() - before
-    let slowed = costOfSnapshots(scenario, runs: runs.count)
+    let megabytes = peakResidentMegabytes() - baselineMegabytes
+    let snapshotOverhead = costOfSnapshots(scenario, runs: runs.count)
     var random = Random(seed: 7, stream: "seek")
-    let times = (0..<1_000).map { _ in
+    let seekTimes = (0..<1_000).map { _ in
       let instant = Instant(microseconds: random.below(length.inMicroseconds))
       return seconds(ContinuousClock().measure { session.seek(to: instant) }) * 1_000
     }.sorted()
     // What a user might do at the end of a long run.
     session.seek(to: session.end)
-    let actionTimes = try [
+    let actions: [(name: String, perform: () throws -> Void)] = [
       ("act_ms", { try session.submit(.fault(.crash(NodeID(4), .plain))) }),
       ("undo_ms", { _ = session.undo() }), ("step_back_ms", { _ = session.stepBack() }),
       // The worst case: the field has not changed since the start.
       ("why_ms", { _ = session.lastChange(of: .field(NodeID(4), "leader")) }),
-    ].map { name, act in "\(name)=\(text(seconds(try ContinuousClock().measure { try act() }) * 1_000))" }
-    func text(_ number: Double) -> String { decimals(3, of: number) }
-    print("p50_ms=\(text(times[499])) p99_ms=\(text(times[989])) max_ms=\(text(times[999]))", terminator: " ")
+    ]
+    let actionTimes = try actions.map { name, action in
+      let time = try ContinuousClock().measure { try action() }
+      return "\(name)=\(format(seconds(time) * 1_000))"
+    }
+    func format(_ number: Double) -> String { decimals(3, of: number) }
     print(
-      "recording_mb=\(megabytes) snapshots_slow_by=\(decimals(1, of: slowed * 100))%", terminator: " ")
+      "p50_ms=\(format(seekTimes[499])) p99_ms=\(format(seekTimes[989])) max_ms=\(format(seekTimes[999]))",
+      terminator: " ")
+    print(
+      "recording_mb=\(megabytes) snapshots_slow_by=\(decimals(1, of: snapshotOverhead * 100))%",
+      terminator: " ")
     print(actionTimes.joined(separator: " "))
     try KeyBenchmark.printSlowestKeys(afterSeconds: 3_600 * hours)
   }
@@ -51,15 +58,15 @@ struct SeekBenchmark: ParsableCommand {
   private func costOfSnapshots(_ scenario: Scenario, runs: Int) -> Double {
     median(
       (0...runs).map { _ in
-        let recorded = ContinuousClock().measure {
+        let timeWithSnapshots = ContinuousClock().measure {
           var session = Session(scenario)
           session.advance(by: length)
         }
-        let played = ContinuousClock().measure {
+        let timeWithoutSnapshots = ContinuousClock().measure {
           var playback = Playback(scenario)
           playback.run([], to: Position(.zero + length))
         }
-        return seconds(recorded) / seconds(played) - 1
+        return seconds(timeWithSnapshots) / seconds(timeWithoutSnapshots) - 1
       }.dropFirst())
   }
 }

@@ -1,39 +1,43 @@
 import Checkers
 import Engine
 
-/// The reads and writes on which all consistency checks work.
+/// The register accesses that every consistency check operates on.
 extension Consistency {
-  /// A read with an answer, or a write that happened or may have happened.
+  /// A successful read, or a write that took effect or may have.
   struct Access {
-    /// The operation, as an index of `History.calls`.
+    /// An index into `History.calls`.
     let call: Int
     let process: Int
-    /// An index of `Accesses.keys`.
+    /// An index into `Accesses.keys`.
     let key: Int
     let isWrite: Bool
     let value: Value
-    /// Whether the access certainly happened, and happened before the next access of its process.
+    /// Whether the access definitely took effect before its process's next access. False for an indeterminate
+    /// write, which is one whose outcome is unknown.
     let isSure: Bool
   }
 
-  /// Where the value of a read comes from: the initial value of the key, or a write.
+  /// Where a read's value came from: the key's initial value, or the write with this access index.
   enum Source: Equatable { case initial, write(Int) }
 
-  /// The reads and writes of a history, in the form that the checks of this folder need. These checks refer
-  /// to an access by its index in `all`.
+  /// A history's reads and writes, indexed by process and by key. The consistency checks identify an access
+  /// by its index in `all`.
   struct Accesses {
     let history: History
-    /// The keys, in the order in which they first appear in the history.
+
+    /// The keys, in order of first appearance.
     var keys: [Value?] { keyNumbers.elements }
+
     private var keyNumbers = Interner<Value?>()
+    /// The initial value of each key.
     private(set) var initial: [Value] = []
-    /// All accesses, in the order of their invocations.
+    /// All accesses, in invocation order.
     private(set) var all: [Access] = []
     /// The accesses of each process.
     private(set) var sessions: [[Int]]
     /// The writes to each key.
     private(set) var writes: [[Int]] = []
-    /// The possible sources of the value of each read; empty for a write.
+    /// For each read, the sources that could have supplied its value. Empty for writes.
     private(set) var candidates: [[Source]] = []
 
     init(_ history: History, initial: (Value?) -> Value) throws(ConsistencyError) {
@@ -57,21 +61,23 @@ extension Consistency {
             call: index, process: call.process, key: key, isWrite: isWrite,
             value: isWrite ? call.input : call.output, isSure: call.outcome == .ok))
       }
-      var writesOfValue: [[Value: [Source]]] = Array(repeating: [:], count: writes.count)
+      var writesByValue: [[Value: [Source]]] = Array(repeating: [:], count: writes.count)
       for write in writes.joined() {
-        writesOfValue[all[write].key][all[write].value, default: []].append(.write(write))
+        writesByValue[all[write].key][all[write].value, default: []].append(.write(write))
       }
       candidates = all.map { read in
         guard !read.isWrite else { return [] }
         return (self.initial[read.key] == read.value ? [.initial] : [])
-          + (writesOfValue[read.key][read.value] ?? [])
+          + (writesByValue[read.key][read.value] ?? [])
       }
     }
 
-    /// Whether the same process did both accesses, and the first certainly happened before the second.
+    /// Whether both accesses belong to the same process and `first` definitely took effect before `second`.
     func comesFirst(_ first: Int, _ second: Int) -> Bool {
       first < second && all[first].isSure && all[first].process == all[second].process
     }
+
+    /// Returns the accesses that precede this one in its session.
     func before(_ access: Int) -> [Int] {
       sessions[all[access].process].filter { comesFirst($0, access) }
     }
@@ -79,20 +85,25 @@ extension Consistency {
 }
 
 extension Consistency.Accesses {
+  /// Describes an access and its process, such as `write x 2 by c1`.
   func words(_ access: Int) -> String { history.words(of: all[access].call) }
-  /// The operation as text without its process.
+
+  /// Describes an access without its process, such as `write x 2`.
   func deed(_ access: Int) -> String { history.calls[all[access].call].words }
+
   func name(_ access: Int) -> String { history.processes[all[access].process] }
+
+  /// Converts access indices to indices into `History.calls`.
   func calls(_ accesses: [Int]) -> [Int] { accesses.map { all[$0].call } }
 
-  /// Finds reads of a value that was never written. No consistency model allows them.
+  /// Finds reads of values that were never written, which no consistency model allows.
   func thinAirReads() -> [Finding] {
     all.indices.filter { !all[$0].isWrite && candidates[$0].isEmpty }.map { read in
       let access = all[read]
-      let (why, failed) = history.originOfUnwritten(access.call)
+      let (origin, failedWrites) = history.originOfUnwritten(access.call)
       return Finding(
-        "thin-air read", key: keys[access.key], calls: [access.call] + failed,
-        "\(words(read)) saw a value that \(why)")
+        "thin-air read", key: keys[access.key], calls: [access.call] + failedWrites,
+        "\(words(read)) saw a value that \(origin)")
     }
   }
 }
@@ -100,46 +111,46 @@ extension Consistency.Accesses {
 // MARK: - Values that were written more than once
 
 extension Consistency.Accesses {
-  /// The maximum number of combinations of read sources that a check tries.
+  /// The maximum number of source assignments to try before giving up.
   static var mostChoices: Int { 1024 }
 
-  /// Runs a check for every combination of read sources until one has no violation. If none is free of
-  /// violations, the report has the findings of the combination with the fewest.
+  /// Runs `check` on each way of assigning sources to reads, stopping at the first one with no violations. If
+  /// every assignment has violations, reports the one with the fewest.
   func tryingSources(
     _ budget: inout Consistency.Budget,
     _ check: ([Consistency.Source?], inout Consistency.Budget) throws(Consistency.Overrun) -> [Finding]
   ) throws(Consistency.Overrun) -> Report {
-    var choices = 1
+    var assignmentCount = 1
     for options in candidates where options.count > 1 {
-      choices *= options.count
-      guard choices <= Self.mostChoices else { return tooManyChoices(steps: budget.steps) }
+      assignmentCount *= options.count
+      guard assignmentCount <= Self.mostChoices else { return tooManyChoices(steps: budget.steps) }
     }
-    var least: [Finding] = []
-    for number in 0..<choices {
-      var rest = number
+    var fewestFindings: [Finding] = []
+    for assignment in 0..<assignmentCount {
+      var remainder = assignment
       var sources: [Consistency.Source?] = []
       for options in candidates {
-        sources.append(options.isEmpty ? nil : options[rest % options.count])
-        rest /= max(options.count, 1)
+        sources.append(options.isEmpty ? nil : options[remainder % options.count])
+        remainder /= max(options.count, 1)
       }
       let findings = try check(sources, &budget)
       if findings.isEmpty { return Report(.ok, steps: budget.steps) }
-      if number == 0 || findings.count < least.count {
-        least = findings.map { $0.supposing(choices == 1 ? nil : supposition(sources)) }
+      if assignment == 0 || findings.count < fewestFindings.count {
+        fewestFindings = findings.map { $0.supposing(assignmentCount == 1 ? nil : supposition(sources)) }
       }
     }
-    return Report(.notOk, least, steps: budget.steps)
+    return Report(.notOk, fewestFindings, steps: budget.steps)
   }
 
+  /// Describes the source assumed for each ambiguous read.
   private func supposition(_ sources: [Consistency.Source?]) -> String {
-    let chosen = all.indices.filter { candidates[$0].count > 1 }.map { read in
+    let assumptions = all.indices.filter { candidates[$0].count > 1 }.map { read in
       switch sources[read] {
       case .write(let write)?: "\(words(read)) saw \(words(write))"
       default: "\(words(read)) saw the initial value"
       }
     }
-    return
-      "assuming that \(chosen.joined(separator: ", ")); no other choice works either"
+    return "assuming that \(assumptions.joined(separator: ", ")); no other choice works either"
   }
 
   private func tooManyChoices(steps: Int) -> Report {
@@ -156,10 +167,11 @@ extension Consistency.Accesses {
 }
 
 extension Finding {
-  fileprivate func supposing(_ supposition: String?) -> Finding {
-    guard let supposition else { return self }
+  /// Returns the finding with the assumption, if any, appended to its explanation.
+  fileprivate func supposing(_ assumption: String?) -> Finding {
+    guard let assumption else { return self }
     var finding = self
-    finding.sentence += " (\(supposition))"
+    finding.sentence += " (\(assumption))"
     return finding
   }
 }

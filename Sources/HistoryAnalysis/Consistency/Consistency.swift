@@ -1,61 +1,60 @@
 import Checkers
 import Engine
 
-/// The consistency models for registers that are weaker than linearizability.
+/// The register consistency models that are weaker than linearizability.
 ///
-/// A history has only reads and writes (`read` and `write`, or `get` and `put`). An operation that failed did
-/// not happen. A read without an answer says nothing. A write without an answer may have happened at any time
-/// after its invocation, so the later operations of its process are not ordered after it. Only a read of its
-/// value proves that it happened. No model except `eventual` uses real time.
+/// A history may contain only reads and writes (`read` and `write`, or `get` and `put`). Failed operations
+/// had no effect, and reads without a response are ignored. A write without a response is indeterminate: it
+/// may take effect at any time after its invocation, even after later operations by the same process, and
+/// only a read of its value proves that it did. Only `eventual` depends on real time.
 ///
-/// Sources: one for each model, below. Viotti & Vukolić, Consistency in Non-Transactional Distributed Storage
-/// Systems, ACM Computing Surveys 2016, compare them.
+/// Each case cites its source. For a comparison, see Viotti & Vukolić, Consistency in Non-Transactional
+/// Distributed Storage Systems, ACM Computing Surveys 2016.
 package enum Consistency: String, Hashable, Sendable, CaseIterable {
-  /// There is one order of all operations on all keys that keeps the order of each process, and in which each
-  /// read returns the last write to its key.
+  /// All operations on all keys fit into a single total order that preserves each process's order, and in
+  /// which every read returns the latest write to its key.
   ///
   /// Source: Lamport, How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs,
   /// IEEE Transactions on Computers 1979.
   case sequential
-  /// For each process, there is an order of all writes and its own reads that keeps causality, and in which
-  /// each read returns the last write to its key. This is causal memory. It is stronger than weak causal
-  /// consistency, and neither stronger nor weaker than causal convergence.
+  /// For each process, all writes and that process's reads fit into an order that respects causality, and in
+  /// which every read returns the latest write to its key. This variant is called causal memory. It's
+  /// stronger than weak causal consistency, and incomparable with causal convergence.
   ///
-  /// Sources: Ahamad, Neiger, Burns, Kohli & Hutto, Causal Memory: Definitions, Implementation, and
-  /// Programming, Distributed Computing 1995. The findings have the names of the bad patterns of Bouajjani,
-  /// Enea, Guerraoui & Hamza, On Verifying Causal Consistency, POPL 2017, section 3.
+  /// Source: Ahamad, Neiger, Burns, Kohli & Hutto, Causal Memory: Definitions, Implementation, and
+  /// Programming, Distributed Computing 1995. Findings are named after the "bad patterns" in Bouajjani, Enea,
+  /// Guerraoui & Hamza, On Verifying Causal Consistency, POPL 2017, section 3.
   case causal
-  /// A process reads its own last write, or something newer.
+  /// A process always reads its own latest write or a newer one.
   ///
-  /// Source of this and the next three: Terry, Demers, Petersen, Spreitzer, Theimer & Welch, Session
+  /// Source for all four session guarantees: Terry, Demers, Petersen, Spreitzer, Theimer & Welch, Session
   /// Guarantees for Weakly Consistent Replicated Data, PDIS 1994.
   case readYourWrites = "read-your-writes"
-  /// A process never reads an older version than it has read before.
+  /// A process never reads a version older than one it has already read.
   case monotonicReads = "monotonic-reads"
-  /// A process that has seen a write also sees the earlier writes of the same writer, and sees them in order.
+  /// A process that has seen a write also sees that writer's earlier writes, in order.
   case monotonicWrites = "monotonic-writes"
-  /// A process that has seen a write also sees what the writer had read before it.
+  /// A process that has seen a write also sees everything the writer had read beforehand.
   case writesFollowReads = "writes-follow-reads"
-  /// After the writes to a key have ended, all processes come to read the same value, and it is
-  /// a written one.
+  /// Once writes to a key stop, all processes eventually read the same written value.
   ///
   /// Source: Vogels, Eventually Consistent, CACM 2009.
   case eventual
 }
 
-/// The evidence that the session guarantees use to decide that one version of a key is older than another.
+/// How the session guarantee checks decide that one version of a key is older than another.
 package enum VersionOrder: String, Hashable, Sendable {
-  /// Only the order within a process: its own writes to the key, and its reads of the key before such a
-  /// write. Nothing else is certain in a system that promises only session guarantees.
+  /// Uses session order only: a write is newer than anything its process previously wrote to or read from
+  /// that key. This is all we can assume about a system that offers only session guarantees.
   case sessions
-  /// Also real time: a write that was acknowledged before another was invoked is older. Use it only for a
-  /// system that orders its writes like this, as most systems with one primary do.
+  /// Also uses real time: a write is older than any write invoked after it was acknowledged. This is valid
+  /// only for systems that order writes this way, as most single-primary systems do.
   case realtime
 }
 
-/// Why a history cannot be checked.
+/// An error indicating that a history can't be checked against a consistency model.
 package enum ConsistencyError: Error, Equatable, Sendable, CustomStringConvertible {
-  /// The call with this index is neither a read nor a write.
+  /// The call at this index is neither a read nor a write.
   case notARegister(function: String, call: Int)
 
   package var description: String {
@@ -68,37 +67,42 @@ package enum ConsistencyError: Error, Equatable, Sendable, CustomStringConvertib
 }
 
 extension Consistency {
-  /// Checks whether a history of registers satisfies this consistency model.
+  /// Checks whether a history of register operations satisfies this consistency model.
   ///
-  /// If several writes wrote the same value to a key, a read may have seen any of them. The check then tries
-  /// every combination. If there are too many, the verdict is `unknown`.
+  /// If the same value was written to a key more than once, a read may have seen any of those writes, so the
+  /// check tries every combination. The verdict is `unknown` if there are too many, or if the check exceeds
+  /// `bounds`.
   ///
   /// - Parameters:
-  ///   - initial: the value of a key before the first write to it.
-  ///   - settled: for `eventual` only: the check ignores reads that began before this position (a position as
-  ///     in `Call.invoked`).
-  ///   - versions: the evidence that the session guarantees may use.
+  ///   - initial: Returns a key's value before its first write.
+  ///   - settled: Reads invoked before this position (see `Call.invoked`) are ignored. Applies only to
+  ///     `eventual`.
+  ///   - versions: How to order the versions of a key. Applies only to the session guarantees.
+  /// - Throws: `ConsistencyError` if an operation is neither a read nor a write.
   package func check(
     _ history: History, initial: (Value?) -> Value = { _ in .none }, settled: Int = 0,
     versions: VersionOrder = .sessions, within bounds: Bounds = Bounds()
   ) throws(ConsistencyError) -> Report {
-    // A write that may have written anything explains whatever the others do not.
-    if let unclear = history.calls.firstIndex(where: \.hasUnknownArgument) {
-      var rest = history
-      // Marking them as failed keeps the indices by which findings and errors name operations.
-      for index in rest.calls.indices where rest.calls[index].hasUnknownArgument {
-        rest.calls[index].outcome = .fail
+    // A write of an unknown value could explain any read. Check the history without such writes, and treat a
+    // violation as inconclusive.
+    if let unknownWrite = history.calls.firstIndex(where: \.hasUnknownArgument) {
+      var knownHistory = history
+      // Mark them as failed instead of removing them, so that call indices stay valid.
+      for index in knownHistory.calls.indices where knownHistory.calls[index].hasUnknownArgument {
+        knownHistory.calls[index].outcome = .fail
       }
-      let report = try check(rest, initial: initial, settled: settled, versions: versions, within: bounds)
+      let report = try check(
+        knownHistory, initial: initial, settled: settled, versions: versions, within: bounds)
       if report.verdict != .notOk { return report }
       return Report(
         .unknown,
-        obstacle: "\(history.words(of: unclear)) has no value and no response, so what it wrote is unknown, "
+        obstacle:
+          "\(history.words(of: unknownWrite)) has no value and no response, so what it wrote is unknown, "
           + "and the other results can't be explained without it", steps: report.steps)
     }
     let accesses = try Accesses(history, initial: initial)
-    let impossible = accesses.thinAirReads()
-    if !impossible.isEmpty { return Report(.notOk, impossible) }
+    let thinAirReads = accesses.thinAirReads()
+    if !thinAirReads.isEmpty { return Report(.notOk, thinAirReads) }
     var budget = Budget(bounds)
     do {
       switch self {
@@ -118,9 +122,10 @@ extension Consistency {
     }
   }
 
-  /// The bound that a check has reached.
+  /// The resource limit that a check exceeded.
   enum Overrun: Error, CustomStringConvertible {
     case steps, memory, time
+
     var description: String {
       switch self {
       case .steps: "the check reached its step limit"
@@ -130,17 +135,23 @@ extension Consistency {
     }
   }
 
-  /// The steps that a check has taken, and its bounds.
+  /// Counts a check's steps and enforces its resource limits.
   struct Budget {
     private(set) var steps = 0
     let bounds: Bounds
+
     init(_ bounds: Bounds) { self.bounds = bounds }
 
+    /// Counts one step. Checks the time limit only once every 1,024 steps.
     mutating func spend() throws(Overrun) {
       if steps >= bounds.steps { throw .steps }
       steps += 1
       if steps & 1023 == 0, bounds.isTimeOver() { throw .time }
     }
-    func fits(bytes: Int) throws(Overrun) { if bytes > bounds.memory { throw .memory } }
+
+    /// Throws if a data structure of this size would exceed the memory limit.
+    func fits(bytes: Int) throws(Overrun) {
+      if bytes > bounds.memory { throw .memory }
+    }
   }
 }

@@ -1,43 +1,50 @@
 import Checkers
 import Engine
 
-/// The partial order of reads and writes that the checks build.
+/// The ordering constraints between accesses that the consistency checks derive.
 extension Consistency {
-  /// The reason why one access comes before another.
+  /// Why one access must precede another.
   enum Why {
-    /// `process`: the same process invoked it first. `realtime`: it had ended before the other one began.
-    case process, realtime
-    /// The second access is a read that returned the value of the first.
+    /// The same process invoked both, in this order.
+    case process
+    /// The first access completed before the second was invoked.
+    case realtime
+    /// The second access read the value that the first wrote.
     case seen
-    /// The first access is a read that returned an older version than the second one wrote.
+    /// The first access read a version older than the one that the second wrote.
     case notYetSeen
-    /// Both writes come before this read, which returned the value of the second, so the first is older.
+    /// Both writes precede this read, which returned the second one's value, so the first must be older.
     case stillSeen(by: Int)
-    /// The writer of the second version had read the first one before.
+    /// The second write's process had already seen the first write, in this read.
     case readFirst(Int)
-    /// A session guarantee forbids this read to return an older version than the first. It
-    /// returned the second.
+    /// This read returned the second write, and a session guarantee forbids it from returning anything older
+    /// than the first. The string explains why the guarantee applies.
     case promised(read: Int, String)
   }
+
+  /// A constraint that access `from` precedes access `to`.
   struct Edge {
     let from: Int
     let to: Int
     let why: Why
-    init(_ from: Int, _ to: Int, _ why: Why) {
+
+    init(_ from: Int, _ to: Int, _ reason: Why) {
       self.from = from
       self.to = to
-      self.why = why
+      self.why = reason
     }
   }
 
-  /// A partial order of accesses, with a reason for each edge: an acyclic graph with its transitive closure.
-  /// The closure has one row of bits for each access.
+  /// A partial order on accesses, stored as an acyclic graph along with its transitive closure.
   struct PartialOrder {
     let accesses: Accesses
-    /// Whether the partial order includes the order of each process.
+    /// Whether the order includes each process's session order.
     let keepsSessions: Bool
+    /// The number of 64-bit words in each row of `closure`.
     private let width: Int
+    /// A bit matrix with one row per access, in which the set bits are the accesses that follow it.
     private var follows: [UInt64]
+    /// The outgoing edges of each access.
     private var edges: [[Edge]]
 
     init(_ accesses: Accesses, keepsSessions: Bool, _ budget: Budget) throws(Overrun) {
@@ -45,7 +52,7 @@ extension Consistency {
       self.accesses = accesses
       self.keepsSessions = keepsSessions
       width = (count + 63) / 64
-      // Twice, because the check of causal memory extends a copy for each process.
+      // Budget for two copies, because the causal check extends a copy for each process.
       try budget.fits(bytes: 2 * count * (width * 8 + 64))
       follows = Array(repeating: 0, count: count * width)
       edges = Array(repeating: [], count: count)
@@ -55,8 +62,9 @@ extension Consistency {
       follows[first * width + second / 64] >> UInt64(second % 64) & 1 == 1
     }
 
-    /// Adds an edge. If the edge closes a cycle, it returns the cycle instead, starting with this edge.
+    /// Adds an edge, unless that would create a cycle.
     ///
+    /// - Returns: The cycle, starting with this edge, or nil if the edge was added.
     /// - Complexity: O(n²/64) for n accesses.
     mutating func insert(_ edge: Edge, _ budget: inout Budget) throws(Overrun) -> [Edge]? {
       if edge.from == edge.to { return [edge] }
@@ -71,39 +79,40 @@ extension Consistency {
       return nil
     }
 
-    /// Adds the order of each process to an empty graph, in which it cannot close a cycle.
+    /// Adds each process's session order. The graph must be empty, so that this can't create a cycle.
     mutating func insertSessions(_ budget: inout Budget) throws(Overrun) {
       for session in accesses.sessions {
-        var last: Int?
+        var previous: Int?
         for access in session {
-          if let last { _ = try insert(Edge(last, access, .process), &budget) }
-          if accesses.all[access].isSure { last = access }
+          if let previous { _ = try insert(Edge(previous, access, .process), &budget) }
+          if accesses.all[access].isSure { previous = access }
         }
       }
     }
 
-    /// The shortest path from one access to another that follows it.
+    /// Returns the shortest path from `start` to `end`, using breadth-first search.
     func path(from start: Int, to end: Int) -> [Edge] {
-      var arrivals: [Edge?] = Array(repeating: nil, count: edges.count)
+      var incomingEdges: [Edge?] = Array(repeating: nil, count: edges.count)
       var queue = [start]
-      var next = 0
-      while next < queue.count, arrivals[end] == nil {
-        let access = queue[next]
-        next += 1
-        for edge in steps(from: access) where arrivals[edge.to] == nil && edge.to != start {
-          arrivals[edge.to] = edge
+      var head = 0
+      while head < queue.count, incomingEdges[end] == nil {
+        let access = queue[head]
+        head += 1
+        for edge in steps(from: access) where incomingEdges[edge.to] == nil && edge.to != start {
+          incomingEdges[edge.to] = edge
           queue.append(edge.to)
         }
       }
       var path: [Edge] = []
-      var place = end
-      while place != start, let edge = arrivals[place] {
+      var current = end
+      while current != start, let edge = incomingEdges[current] {
         path.append(edge)
-        place = edge.from
+        current = edge.from
       }
       return path.reversed()
     }
 
+    /// Returns the outgoing edges, plus a shortcut to each later access in the same session.
     private func steps(from access: Int) -> [Edge] {
       guard keepsSessions else { return edges[access] }
       return edges[access]
@@ -127,12 +136,13 @@ extension Consistency.Accesses {
       case .notYetSeen: (.rw, "\(from) saw the value from before \(to)")
       case .stillSeen(let read): (.ww, "\(from) comes before \(words(read)), which still saw \(to)")
       case .readFirst(let read): (.ww, "\(name(edge.to)) had read \(word(all[read].value)) before \(to)")
-      case .promised(let read, let reason): (.session, "\(reason), and then \(words(read)) saw \(to)")
+      case .promised(let read, let explanation):
+        (.session, "\(explanation), and then \(words(read)) saw \(to)")
       }
     return Dependency(from: all[edge.from].call, to: all[edge.to].call, kind, reason)
   }
 
-  /// The reasons of the edges as text: `a, and b, and c`.
+  /// Explains a chain of edges in the form `a, and b, and c`.
   func reasons(_ edges: [Consistency.Edge]) -> String {
     dependencies(edges).map(\.reason).joined(separator: ", and ")
   }

@@ -1,35 +1,28 @@
 import Checkers
 import Engine
 
-/// The check of sequential consistency.
+/// Checks sequential consistency.
 extension Consistency.Accesses {
-  /// Checks whether one order explains all operations. First it looks for a cycle of edges that every order
-  /// must have, which is fast but finds only some violations. Then it searches for an order.
+  /// Checks whether a single total order explains every operation. First looks for a cycle among the edges
+  /// that any valid order must contain, which is fast but misses some violations, then searches for an order.
   func sequential(_ budget: inout Consistency.Budget) throws(Consistency.Overrun) -> Report {
     let cycle = try forcedCycle(&budget)
     var search = Consistency.SequentialSearch(self)
-    var linearization: Consistency.SequentialSearch.Deepest?
     if let cycle {
-      // The cycle already proves the violation. The search only adds a linearization to show, so it
-      // gets few steps.
-      var rest = Consistency.Budget(
+      // The cycle already proves the violation. The search only adds detail to the report, so cap its cost.
+      var searchBudget = Consistency.Budget(
         Bounds(
           steps: min(100_000, budget.bounds.steps - budget.steps), memory: budget.bounds.memory,
           isTimeOver: budget.bounds.isTimeOver))
-      do {
-        linearization = try search.run(&rest)
-      } catch {
-        linearization = nil
-      }
-      return Report(.notOk, [finding(linearization, cycle)], steps: budget.steps + rest.steps)
+      let deadEnd = try? search.run(&searchBudget)
+      return Report(.notOk, [finding(deadEnd, cycle)], steps: budget.steps + searchBudget.steps)
     }
-    linearization = try search.run(&budget)
-    guard let linearization else { return Report(.ok, steps: budget.steps) }
-    return Report(.notOk, [finding(linearization, [])], steps: budget.steps)
+    guard let deadEnd = try search.run(&budget) else { return Report(.ok, steps: budget.steps) }
+    return Report(.notOk, [finding(deadEnd, [])], steps: budget.steps)
   }
 
-  /// Returns a cycle of edges that every valid order must have, or nil. It uses only reads that have a single
-  /// possible source.
+  /// Returns a cycle among the edges that any valid order must contain, or nil if there is none. Ignores
+  /// reads whose source is ambiguous.
   private func forcedCycle(
     _ budget: inout Consistency.Budget
   ) throws(Consistency.Overrun) -> [Consistency.Edge]? {
@@ -44,33 +37,34 @@ extension Consistency.Accesses {
   }
 
   private func finding(
-    _ deepest: Consistency.SequentialSearch.Deepest?, _ cycle: [Consistency.Edge]
+    _ deadEnd: Consistency.SequentialSearch.Deepest?, _ cycle: [Consistency.Edge]
   ) -> Finding {
-    var sentences: [String] = []
-    var shown: [Int] = []
+    var clauses: [String] = []
+    var involvedAccesses: [Int] = []
     var linearization: StuckLinearization?
-    if let deepest {
-      let order = states(of: deepest.order)
-      linearization = StuckLinearization(order: order.steps, stuck: all[deepest.stuck].call)
-      shown.append(deepest.stuck)
-      let access = all[deepest.stuck]
-      let key = keys[access.key].map { "\($0) is" } ?? "the register holds"
-      sentences.append(
-        "\(words(deepest.stuck)) can't be placed: no total order that preserves each process's order lets it "
-          + "see \(word(access.value)); after the longest valid order, \(key) "
-          + "\(word(order.values[access.key]))"
+    if let deadEnd {
+      let order = states(of: deadEnd.order)
+      linearization = StuckLinearization(order: order.steps, stuck: all[deadEnd.stuck].call)
+      involvedAccesses.append(deadEnd.stuck)
+      let access = all[deadEnd.stuck]
+      let subject = keys[access.key].map { "\($0) is" } ?? "the register holds"
+      clauses.append(
+        "\(words(deadEnd.stuck)) can't be placed: no total order that preserves each "
+          + "process's order lets it see \(word(access.value)); after the longest valid order, "
+          + "\(subject) \(word(order.values[access.key]))"
       )
     }
     if !cycle.isEmpty {
-      sentences.append(
+      clauses.append(
         "the required order has a cycle: \(reasons(cycle))")
-      shown += cycle.map(\.from).filter { !shown.contains($0) }
+      involvedAccesses += cycle.map(\.from).filter { !involvedAccesses.contains($0) }
     }
     return Finding(
-      "not sequential", key: deepest.flatMap { keys[all[$0.stuck].key] }, calls: calls(shown),
-      sentences.joined(separator: "; "), linearization: linearization, cycle: dependencies(cycle))
+      "not sequential", key: deadEnd.flatMap { keys[all[$0.stuck].key] }, calls: calls(involvedAccesses),
+      clauses.joined(separator: "; "), linearization: linearization, cycle: dependencies(cycle))
   }
 
+  /// Replays an order, returning the state after each step and the final value of each key.
   private func states(of order: [Int]) -> (steps: [StuckLinearization.Step], values: [Value]) {
     var values = initial
     let steps = order.map { access in
@@ -85,54 +79,63 @@ extension Consistency.Accesses {
 }
 
 extension Consistency {
-  /// A depth-first search for one valid order of all operations on all keys.
+  /// A depth-first search for a valid total order of all operations on all keys.
   ///
-  /// A state consists of the progress of each process, the writes without an answer that have happened, and
-  /// the value of each key. Each state is visited once. A read that fits the current value is placed at once,
-  /// because it changes nothing.
+  /// A search state consists of each process's progress, each key's value, and the set of indeterminate
+  /// writes that have taken effect. No state is visited twice. A read that matches the current value is
+  /// scheduled immediately, because it can't affect any other operation.
   struct SequentialSearch {
-    /// The order that contains the most certain operations, and the first operation that it could not place.
-    struct Deepest { var order: [Int], stuck: Int }
+    /// The furthest that a failed search got.
+    struct Deepest {
+      /// The valid order with the most definite accesses.
+      var order: [Int]
+      /// The earliest access that's still unscheduled at the end of that order.
+      var stuck: Int
+    }
 
     private let accesses: Accesses
-    /// The certain accesses of each process.
+    /// The definite accesses of each process.
     private let sessions: [[Int]]
-    /// The writes without an answer whose value some read may have returned. Such a write may happen as soon
-    /// as `place` certain accesses of its process have happened.
-    private let pending: [(write: Int, place: Int)]
-    /// The value of each access as a number.
+    /// The indeterminate writes that some read may have seen. Each can take effect once the first
+    /// `predecessorCount` definite accesses of its process have been scheduled.
+    private let pending: [(write: Int, predecessorCount: Int)]
+    /// The interned value of each access.
     private let numbers: [UInt32]
     private let total: Int
-    /// The position of each process, then the value of each key, then 1 for each pending write
-    /// that has happened.
+    /// The search state, packed for hashing: each process's position in its session, then each key's interned
+    /// value, then a flag for each indeterminate write that's 1 once the write has taken effect.
     private var state: [UInt32]
+    /// The accesses scheduled so far.
     private var order: [Int] = []
     private var best: [Int] = []
+    /// The number of definite accesses in `order`.
     private var certain = 0
     private var mostCertain = -1
+    /// Each process's next access at the end of `bestOrder`.
     private var waiting: [Int] = []
 
     init(_ accesses: Accesses) {
       self.accesses = accesses
       sessions = accesses.sessions.map { $0.filter { accesses.all[$0].isSure } }
       total = sessions.reduce(0) { $0 + $1.count }
-      var isSeen = Array(repeating: false, count: accesses.all.count)
+      var mayHaveBeenRead = Array(repeating: false, count: accesses.all.count)
       for sources in accesses.candidates {
-        for case .write(let write) in sources { isSeen[write] = true }
+        for case .write(let write) in sources { mayHaveBeenRead[write] = true }
       }
-      pending = accesses.all.indices.filter { !accesses.all[$0].isSure && isSeen[$0] }.map {
+      pending = accesses.all.indices.filter { !accesses.all[$0].isSure && mayHaveBeenRead[$0] }.map {
         ($0, accesses.before($0).count)
       }
       var values = Interner<Value>()
-      let first = accesses.initial.map { UInt32(values.number(of: $0)) }
+      let initialIDs = accesses.initial.map { UInt32(values.number(of: $0)) }
       numbers = accesses.all.map { UInt32(values.number(of: $0.value)) }
-      state = Array(repeating: 0, count: sessions.count) + first + Array(repeating: 0, count: pending.count)
+      state =
+        Array(repeating: 0, count: sessions.count) + initialIDs + Array(repeating: 0, count: pending.count)
     }
 
-    /// Returns nil if there is a valid order, and otherwise the longest attempt.
+    /// Returns the furthest dead end, or nil if a valid order exists.
     mutating func run(_ budget: inout Budget) throws(Overrun) -> Deepest? {
       var visited = Interner<[UInt32]>()
-      var frames: [(state: [UInt32], placed: Int, certain: Int, choices: [Int])] = []
+      var frames: [(state: [UInt32], orderLength: Int, definiteCount: Int, choices: [Int])] = []
       takeReads()
       while true {
         if certain == total { return nil }
@@ -146,20 +149,23 @@ extension Consistency {
         let choice = frames[frames.count - 1].choices.removeLast()
         let frame = frames[frames.count - 1]
         state = frame.state
-        certain = frame.certain
-        order.removeLast(order.count - frame.placed)
+        certain = frame.definiteCount
+        order.removeLast(order.count - frame.orderLength)
         try budget.spend()
         place(choice)
         takeReads()
       }
     }
 
+    /// Returns the process's next unscheduled access, or nil if it has none left.
     private func head(_ process: Int) -> Int? {
-      let place = Int(state[process])
-      return place < sessions[process].count ? sessions[process][place] : nil
+      let position = Int(state[process])
+      return position < sessions[process].count ? sessions[process][position] : nil
     }
+
     private func held(_ key: Int) -> UInt32 { state[sessions.count + key] }
 
+    /// Advances each process past any reads that match the current values.
     private mutating func takeReads() {
       for process in sessions.indices {
         while let access = head(process), !accesses.all[access].isWrite,
@@ -172,8 +178,8 @@ extension Consistency {
       }
     }
 
-    /// Places the next write of a process, or a pending write. `choice` is the number of the process, or
-    /// `sessions.count` plus an index of `pending`.
+    /// Schedules a write. `choice` is either a process, meaning that process's next write, or
+    /// `sessions.count` plus an index into `indeterminateWrites`.
     private mutating func place(_ choice: Int) {
       let access: Int
       if choice < sessions.count {
@@ -188,31 +194,39 @@ extension Consistency {
       order.append(access)
     }
 
-    /// The writes that may come next. Those that a waiting read needs come last, because the search tries the
-    /// last one first.
+    /// Returns the writes that could be scheduled next. Writes that would unblock a read go at the end, where
+    /// the search tries them first.
     private func choices() -> [Int] {
-      var others: [Int] = []
-      var wanted: [Int] = []
+      var otherChoices: [Int] = []
+      var preferredChoices: [Int] = []
       func add(_ choice: Int, _ write: Int) {
-        let isWanted = sessions.indices.contains { process in
+        let unblocksRead = sessions.indices.contains { process in
           guard let read = head(process), !accesses.all[read].isWrite else { return false }
           return accesses.candidates[read].contains(.write(write))
         }
-        if isWanted { wanted.append(choice) } else { others.append(choice) }
+        if unblocksRead {
+
+          preferredChoices.append(choice)
+        } else {
+          otherChoices.append(choice)
+        }
       }
       for process in sessions.indices {
         if let access = head(process), accesses.all[access].isWrite { add(process, access) }
       }
-      for (index, item) in pending.enumerated()
+      for (index, candidate) in pending.enumerated()
       where state[sessions.count + accesses.keys.count + index] == 0
-        && Int(state[accesses.all[item.write].process]) >= item.place
-      { add(sessions.count + index, item.write) }
-      return others + wanted
+        && Int(state[accesses.all[candidate.write].process]) >= candidate.predecessorCount
+      {
+        add(sessions.count + index, candidate.write)
+      }
+      return otherChoices + preferredChoices
     }
 
     private mutating func note() {
       guard certain > mostCertain else { return }
-      (mostCertain, best) = (certain, order)
+      mostCertain = certain
+      best = order
       waiting = sessions.indices.compactMap { head($0) }
     }
   }

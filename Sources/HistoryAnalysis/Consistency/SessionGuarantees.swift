@@ -1,92 +1,104 @@
 import Checkers
 import Engine
 
-/// Checks the session guarantees as far as clients can observe them.
+/// Checks the session guarantees, to the extent that clients can observe them.
 ///
-/// Each process may assume its own version order for each key, as long as this order keeps what
-/// `VersionOrder` infers. Each read adds the edges that the guarantee requires. If an edge closes a cycle, no
-/// version order explains the reads, so the guarantee is broken. The history does not tell which server a
-/// process asked. So what a process has seen once counts for all its later reads.
+/// Each process may have its own version order for each key, as long as it's consistent with what
+/// `VersionOrder` implies. Every read adds the edges that the guarantee requires. If they form a cycle, no
+/// version order explains the reads, and the guarantee is violated.
+///
+/// A history doesn't record which server handled a request, so anything a process has seen constrains all of
+/// its later reads.
 extension Consistency.Accesses {
-  /// A version that the process must read from now on, unless it reads a newer one, and the reason.
-  private struct Learnt { let write: Int, reason: String }
+  /// The oldest version of a key that a process is still allowed to read.
+  private struct Learnt {
+    let write: Int
+    /// A clause that explains where the bound comes from, such as `c1 had seen write x 2 by c2`.
+    let reason: String
+  }
 
-  /// What a process has seen before its next access. The arrays have an entry for each key.
+  /// What a process has observed so far. The arrays are indexed by key.
   private struct Memory {
     var order: Consistency.PartialOrder
     var learnt: [[Learnt]]
+    /// The writes that the process has read. Tracked only for monotonic writes.
     var seen: [[Int]]
+    /// Whether a violation has been found. Each process reports at most one per key.
     var isBroken: [Bool]
+    /// The writes that have already been used to derive lower bounds.
     var met: Set<Int> = []
-    init(_ order: Consistency.PartialOrder, keys: Int) {
+
+    init(_ order: Consistency.PartialOrder, keys keyCount: Int) {
       self.order = order
-      learnt = Array(repeating: [], count: keys)
-      seen = Array(repeating: [], count: keys)
-      isBroken = Array(repeating: false, count: keys)
+      learnt = Array(repeating: [], count: keyCount)
+      seen = Array(repeating: [], count: keyCount)
+      isBroken = Array(repeating: false, count: keyCount)
     }
   }
 
+  /// Finds violations of one of the four session guarantees.
   func sessionFindings(
     of guarantee: Consistency, _ sources: [Consistency.Source?], _ versions: VersionOrder,
     _ budget: inout Consistency.Budget
   ) throws(Consistency.Overrun) -> [Finding] {
-    let (known, contradictions) = try inferred(sources, versions, &budget)
+    let (versionOrder, contradictions) = try inferred(sources, versions, &budget)
     var findings = guarantee == .writesFollowReads ? contradictions : []
     for session in sessions {
-      var memory = Memory(known, keys: keys.count)
+      var state = Memory(versionOrder, keys: keys.count)
       for access in session {
         if all[access].isWrite {
           if guarantee == .readYourWrites, all[access].isSure {
             let reason = "\(name(access)) had issued \(deed(access))"
-            memory.learnt[all[access].key] = [Learnt(write: access, reason: reason)]
+            state.learnt[all[access].key] = [Learnt(write: access, reason: reason)]
           }
           continue
         }
-        if let finding = try broken(guarantee, access, sources, &memory, &budget) { findings.append(finding) }
+        if let finding = try broken(guarantee, access, sources, &state, &budget) { findings.append(finding) }
         guard case .write(let write)? = sources[access] else { continue }
-        if let finding = learn(guarantee, access, saw: write, sources, &memory) { findings.append(finding) }
+        if let finding = learn(guarantee, access, saw: write, sources, &state) { findings.append(finding) }
       }
     }
     return findings
   }
 
+  /// Checks a read against every lower bound on its key, and returns the first violation.
   private func broken(
-    _ guarantee: Consistency, _ read: Int, _ sources: [Consistency.Source?], _ memory: inout Memory,
+    _ guarantee: Consistency, _ read: Int, _ sources: [Consistency.Source?], _ state: inout Memory,
     _ budget: inout Consistency.Budget
   ) throws(Consistency.Overrun) -> Finding? {
     let key = all[read].key
-    if memory.isBroken[key] { return nil }
-    for item in memory.learnt[key] {
-      let finding = try broken(guarantee, item.write, item.reason, read, sources, &memory.order, &budget)
+    if state.isBroken[key] { return nil }
+    for bound in state.learnt[key] {
+      let finding = try broken(guarantee, bound.write, bound.reason, read, sources, &state.order, &budget)
       guard let finding else { continue }
-      memory.isBroken[key] = true
+      state.isBroken[key] = true
       return finding
     }
     return nil
   }
 
-  /// Records what a read returned. Returns a finding if that already breaks the guarantee.
+  /// Records the lower bounds implied by a read. Returns a finding if the read saw writes out of order.
   private func learn(
     _ guarantee: Consistency, _ read: Int, saw write: Int, _ sources: [Consistency.Source?],
-    _ memory: inout Memory
+    _ state: inout Memory
   ) -> Finding? {
     let key = all[read].key
     let reason = "\(name(read)) had seen \(words(write))"
     var finding: Finding?
     switch guarantee {
-    case .monotonicReads: memory.learnt[key] = [Learnt(write: write, reason: reason)]
+    case .monotonicReads: state.learnt[key] = [Learnt(write: write, reason: reason)]
     case .monotonicWrites:
-      if !memory.isBroken[key], let later = memory.seen[key].first(where: { comesFirst(write, $0) }) {
-        memory.isBroken[key] = true
-        finding = backwards(read, saw: write, after: later)
+      if !state.isBroken[key], let laterWrite = state.seen[key].first(where: { comesFirst(write, $0) }) {
+        state.isBroken[key] = true
+        finding = backwards(read, saw: write, after: laterWrite)
       }
-      memory.seen[key].append(write)
-      for earlier in before(write).reversed()
-      where all[earlier].isWrite && memory.met.insert(earlier).inserted {
-        let reason = "\(reason), before which \(name(write)) had issued \(deed(earlier))"
-        memory.learnt[all[earlier].key].append(Learnt(write: earlier, reason: reason))
+      state.seen[key].append(write)
+      for earlierWrite in before(write).reversed()
+      where all[earlierWrite].isWrite && state.met.insert(earlierWrite).inserted {
+        let reason = "\(reason), before which \(name(write)) had issued \(deed(earlierWrite))"
+        state.learnt[all[earlierWrite].key].append(Learnt(write: earlierWrite, reason: reason))
       }
-    case .writesFollowReads: follow(Learnt(write: write, reason: reason), sources, &memory)
+    case .writesFollowReads: follow(Learnt(write: write, reason: reason), sources, &state)
     default: break
     }
     return finding
@@ -99,74 +111,78 @@ extension Consistency.Accesses {
     ]
     return Finding(
       "monotonic writes", key: keys[all[read].key], calls: calls([second, read, first]),
-      "\(name(read)) saw the writes of \(name(first)) in the wrong order: \(reasons(cycle))",
+      "\(name(read)) saw the writes of \(name(first)) in the wrong order: "
+        + reasons(cycle),
       cycle: dependencies(cycle))
   }
 
-  /// Records what the writer of a version had read before, what the writers of those versions had
-  /// read, and so on.
-  private func follow(_ start: Learnt, _ sources: [Consistency.Source?], _ memory: inout Memory) {
-    guard memory.met.insert(start.write).inserted else { return }
+  /// Adds a lower bound for every version that a write transitively depends on: what its writer had read,
+  /// what those versions' writers had read, and so on.
+  private func follow(_ start: Learnt, _ sources: [Consistency.Source?], _ state: inout Memory) {
+    guard state.met.insert(start.write).inserted else { return }
     var queue = [start]
-    var next = 0
-    while next < queue.count {
-      let item = queue[next]
-      next += 1
-      for read in before(item.write) {
-        guard case .write(let earlier)? = sources[read] else { continue }
-        let reason = "\(item.reason), before which \(name(read)) had seen \(words(earlier))"
-        memory.learnt[all[earlier].key].append(Learnt(write: earlier, reason: reason))
-        if memory.met.insert(earlier).inserted { queue.append(Learnt(write: earlier, reason: reason)) }
+    var head = 0
+    while head < queue.count {
+      let bound = queue[head]
+      head += 1
+      for read in before(bound.write) {
+        guard case .write(let earlierWrite)? = sources[read] else { continue }
+        let reason = "\(bound.reason), before which \(name(read)) had seen \(words(earlierWrite))"
+        state.learnt[all[earlierWrite].key].append(Learnt(write: earlierWrite, reason: reason))
+        if state.met.insert(earlierWrite).inserted {
+          queue.append(Learnt(write: earlierWrite, reason: reason))
+        }
       }
     }
   }
 
-  /// Returns a finding if a read returned an older version than `promised`. Otherwise it adds the order of
-  /// these two versions to `order`.
+  /// Returns a finding if the read returned a version older than `requiredWrite`. Otherwise, records in
+  /// `order` that the version it returned is at least as new.
   private func broken(
-    _ guarantee: Consistency, _ promised: Int, _ reason: String, _ read: Int,
+    _ guarantee: Consistency, _ requiredWrite: Int, _ reason: String, _ read: Int,
     _ sources: [Consistency.Source?], _ order: inout Consistency.PartialOrder,
     _ budget: inout Consistency.Budget
   ) throws(Consistency.Overrun) -> Finding? {
     try budget.spend()
     let name = guarantee.rawValue.map { $0 == "-" ? " " : String($0) }.joined()
     let key = keys[all[read].key]
-    guard case .write(let seen)? = sources[read] else {
+    guard case .write(let observedWrite)? = sources[read] else {
       return Finding(
-        name, key: key, calls: calls([promised, read]),
+        name, key: key, calls: calls([requiredWrite, read]),
         "\(reason), and then \(words(read)) saw the initial value, as if nothing had been written")
     }
-    guard seen != promised, !order.has(promised, before: seen) else { return nil }
-    let edge = Consistency.Edge(promised, seen, .promised(read: read, reason))
+    guard observedWrite != requiredWrite, !order.has(requiredWrite, before: observedWrite) else { return nil }
+    let edge = Consistency.Edge(requiredWrite, observedWrite, .promised(read: read, reason))
     guard let cycle = try order.insert(edge, &budget) else { return nil }
     return Finding(
-      name, key: key, calls: calls([promised, read, seen]),
+      name, key: key, calls: calls([requiredWrite, read, observedWrite]),
       "\(reason), and then \(words(read)) saw an older version: \(reasons(Array(cycle.dropFirst())))",
       cycle: dependencies(cycle))
   }
 
-  /// Infers the version order, and returns the contradictions in it. They come only from the rule that a
-  /// process's write is newer than what the process had read before. For a key with a contradiction, the
-  /// check does not use this rule.
+  /// Infers the version order and reports any contradictions in it.
+  ///
+  /// Only one rule can cause a contradiction: that a write is newer than whatever its process had already
+  /// read. If it does, that rule is dropped for the affected key.
   private func inferred(
     _ sources: [Consistency.Source?], _ versions: VersionOrder, _ budget: inout Consistency.Budget
   ) throws(Consistency.Overrun) -> (order: Consistency.PartialOrder, contradictions: [Finding]) {
     var order = try Consistency.PartialOrder(self, keepsSessions: false, budget)
-    for list in writes {
-      for (index, write) in list.enumerated() {
-        for earlier in list[..<index] {
+    for keyWrites in writes {
+      for (index, write) in keyWrites.enumerated() {
+        for earlierWrite in keyWrites[..<index] {
           try budget.spend()
-          if comesFirst(earlier, write) {
-            _ = try order.insert(.init(earlier, write, .process), &budget)
-          } else if versions == .realtime, all[earlier].isSure,
-            history.calls[all[earlier].call].precedes(history.calls[all[write].call])
+          if comesFirst(earlierWrite, write) {
+            _ = try order.insert(.init(earlierWrite, write, .process), &budget)
+          } else if versions == .realtime, all[earlierWrite].isSure,
+            history.calls[all[earlierWrite].call].precedes(history.calls[all[write].call])
           {
-            _ = try order.insert(.init(earlier, write, .realtime), &budget)
+            _ = try order.insert(.init(earlierWrite, write, .realtime), &budget)
           }
         }
       }
     }
-    let certain = order
+    let writeOrder = order
     var contradictions: [Finding] = []
     var isContradictory = Array(repeating: false, count: keys.count)
     for edge in readsBeforeWrites(sources) {
@@ -175,7 +191,7 @@ extension Consistency.Accesses {
       contradictions.append(contradiction(cycle))
     }
     if !contradictions.isEmpty {
-      order = certain
+      order = writeOrder
       for edge in readsBeforeWrites(sources) where !isContradictory[all[edge.to].key] {
         _ = try order.insert(edge, &budget)
       }
@@ -183,17 +199,22 @@ extension Consistency.Accesses {
     return (order, contradictions)
   }
 
+  /// Returns an edge to each write from every version of the same key that its process had already read.
   private func readsBeforeWrites(_ sources: [Consistency.Source?]) -> [Consistency.Edge] {
     writes.joined().flatMap { write in
       before(write).compactMap { read in
-        guard all[read].key == all[write].key, case .write(let seen)? = sources[read] else { return nil }
-        return Consistency.Edge(seen, write, .readFirst(read))
+        guard all[read].key == all[write].key, case .write(let observedWrite)? = sources[read] else {
+          return nil
+        }
+        return Consistency.Edge(observedWrite, write, .readFirst(read))
       }
     }
   }
 
+  /// Builds the finding for a cycle in the inferred version order.
   private func contradiction(_ edges: [Consistency.Edge]) -> Finding {
     var cycle = edges
+    // A self-loop means that a process read its own write before issuing it.
     if case .readFirst(let read) = edges[0].why, edges[0].from == edges[0].to {
       cycle = [.init(read, edges[0].to, .process), .init(edges[0].to, read, .seen)]
     }

@@ -1,64 +1,78 @@
 import Checkers
 import Engine
 
-/// When each element of one set was added, seen and missed. `SetFull` defines the terms.
+/// Tracks when each element of a set was added, and which reads did and didn't include it. See `SetFull` for
+/// the terminology.
 struct ElementTimelines {
+  /// How an element is classified at the end of the history.
   enum Fate {
     case stable, stale, lost, neverRead
     var isStable: Bool { self == .stable || self == .stale }
   }
-  /// An operation as an index of `History.calls`, with the position of its invocation or completion.
+
+  /// An operation's invocation or completion: its index in `History.calls`, and the event's position.
   struct Moment {
     let call: Int
     let position: Int
   }
+
+  /// The timeline of a single element.
   struct Element {
     let value: Value
-    /// The position at which its first `add` began.
+    /// The position at which the element's first `add` was invoked.
     let attempted: Int
-    /// The first completion that shows that the element exists.
+    /// The earliest completion that proves the element exists.
     var known: Moment?
-    /// The invocations of the last read that has the element, and of the last one that lacks it.
+    /// The invocation of the last read that included the element.
     var lastPresent: Moment?
+    /// The invocation of the last read that omitted it.
     var lastAbsent: Moment?
 
     var fate: Fate {
-      let absent = lastAbsent?.position ?? -1
-      let wasMissed = known.map { $0.position < absent } ?? false
-      if let lastPresent, lastPresent.position > absent { return wasMissed ? .stale : .stable }
+      let absentPosition = lastAbsent?.position ?? -1
+      let wasMissed = (known?.position ?? .max) < absentPosition
+      if let lastPresent, lastPresent.position > absentPosition { return wasMissed ? .stale : .stable }
       return wasMissed ? .lost : .neverRead
     }
+
     mutating func learn(_ moment: Moment) {
-      if moment.position < known?.position ?? .max { known = moment }
+      if moment.position < (known?.position ?? .max) { known = moment }
     }
   }
-  /// A read that is wrong about an element. If the read lacks it, `known` is the operation that shows that
-  /// it exists.
+
+  /// A read that wrongly includes or omits an element.
   struct Evidence {
     let element: Value
     let read: Int
+    /// If the read omits the element, the call that proved it exists.
     var known: Int?
   }
 
   private let history: History
   private var numbers = Interner<Value>()
   private var reads: [(call: Int, values: [Value])] = []
-  /// The elements in the order in which they were first added.
+  /// The elements, in the order they were first added.
   private(set) var elements: [Element] = []
+  /// Elements that appeared more than once in a single read.
   private(set) var duplicated: [Evidence] = []
+  /// Elements that were read but never added.
   private(set) var unexpected: [Evidence] = []
 
   init(_ history: History) { self.history = history }
 
-  /// Adds an operation. Operations must come in the order of their invocations.
+  /// Records the call at this index. Calls must be recorded in invocation order.
   mutating func include(_ index: Int) throws(ModelError) {
     let call = history.calls[index]
     switch (call.function, call.outcome, call.output) {
     case ("add", _, _):
       if call.hasUnknownArgument { return }
-      let number = numbers.number(of: call.input)
-      if number == elements.count { elements.append(Element(value: call.input, attempted: call.invoked)) }
-      if call.outcome == .ok { elements[number].learn(Moment(call: index, position: call.returned ?? .max)) }
+      let elementIndex = numbers.number(of: call.input)
+      if elementIndex == elements.count {
+        elements.append(Element(value: call.input, attempted: call.invoked))
+      }
+      if call.outcome == .ok {
+        elements[elementIndex].learn(Moment(call: index, position: call.returned ?? .max))
+      }
     case ("read", .ok, .none): reads.append((index, []))
     case ("read", .ok, .list(let values)): reads.append((index, values))
     case ("read", .ok, _): throw .malformed(call, expected: "read -> [values]")
@@ -67,41 +81,41 @@ struct ElementTimelines {
     }
   }
 
-  /// Compares each read with each element. Returns false if the time ran out first.
+  /// Updates every element's timeline from the recorded reads. Returns false if time runs out.
   mutating func followReads(until isTimeOver: () -> Bool) -> Bool {
-    var repeats = Interner<Value>()
-    var strangers = Interner<Value>()
+    var reportedDuplicates = Interner<Value>()
+    var reportedUnexpected = Interner<Value>()
     for (index, values) in reads {
       if isTimeOver() { return false }
       var isPresent = Array(repeating: false, count: elements.count)
       for value in values {
-        guard let number = numbers.find(value) else {
-          if strangers.insert(value) { unexpected.append(Evidence(element: value, read: index)) }
+        guard let elementIndex = numbers.find(value) else {
+          if reportedUnexpected.insert(value) { unexpected.append(Evidence(element: value, read: index)) }
           continue
         }
-        if isPresent[number], repeats.insert(value) {
+        if isPresent[elementIndex], reportedDuplicates.insert(value) {
           duplicated.append(Evidence(element: value, read: index))
         }
-        isPresent[number] = true
+        isPresent[elementIndex] = true
       }
-      let invoked = Moment(call: index, position: history.calls[index].invoked)
-      let returned = Moment(call: index, position: history.calls[index].returned ?? .max)
-      for number in elements.indices {
-        guard elements[number].attempted <= returned.position else { break }
-        if isPresent[number] {
-          elements[number].lastPresent = invoked
-          elements[number].learn(returned)
+      let invocation = Moment(call: index, position: history.calls[index].invoked)
+      let completion = Moment(call: index, position: history.calls[index].returned ?? .max)
+      for elementIndex in elements.indices {
+        guard elements[elementIndex].attempted <= completion.position else { break }
+        if isPresent[elementIndex] {
+          elements[elementIndex].lastPresent = invocation
+          elements[elementIndex].learn(completion)
         } else {
-          elements[number].lastAbsent = invoked
+          elements[elementIndex].lastAbsent = invocation
         }
       }
     }
     return true
   }
 
-  /// The last read that lacks it, for each element with this fate.
-  func evidence(of fate: Fate) -> [Evidence] {
-    elements.filter { $0.fate == fate }.compactMap { element in
+  /// Returns, for each element with this status, the last read that omitted it.
+  func evidence(of status: Fate) -> [Evidence] {
+    elements.filter { $0.fate == status }.compactMap { element in
       element.lastAbsent.map { Evidence(element: element.value, read: $0.call, known: element.known?.call) }
     }
   }

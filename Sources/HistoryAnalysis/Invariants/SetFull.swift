@@ -1,31 +1,35 @@
 import Checkers
 import Engine
 
-/// Jepsen's `set-full` checker: follows each element of a grow-only set through all reads.
+/// Jepsen's `set-full` checker, which tracks each element of a grow-only set across all reads.
 ///
-/// An element is *known* once its `add` is acknowledged or a read returns it. It is *stable* if some read
-/// has it and no read that began later lacks it. It is *lost* if it's known, and a read that began after
-/// that, and after the last read that has it, lacks it. Otherwise it was *never read*. A stable element is
-/// *stale* if a read that began after it was known lacks it.
+/// An element becomes *known* when its `add` is acknowledged or a read returns it. In the end, it is one of:
+/// - *stable*: some read includes it, and so does every read invoked later. A stable element is also *stale*
+///   if a read invoked after it became known omits it.
+/// - *lost*: it's missing from a read that was invoked after it became known, and after the last read to
+///   include it.
+/// - *never read*: neither of the above.
 ///
-/// Source: `jepsen.checker/set-full`. Two differences: an element that is added twice keeps its first
+/// Source: `jepsen.checker/set-full`, with two differences: an element that's added twice keeps its first
 /// acknowledgment, and a stale read counts even if it's less than a millisecond late.
 package struct SetFull: Sendable {
   /// Whether a stale element is a violation. Lost and duplicated elements always are.
   package let isLinearizable: Bool
+
   package init(isLinearizable: Bool) { self.isLinearizable = isLinearizable }
 
-  /// Checks each key as a set of its own. The verdict is `unknown` if a set has no stable element.
+  /// Checks each key as a separate set. The verdict is `unknown` if time runs out, or if there are no
+  /// violations but some set has no stable elements.
   ///
-  /// - Complexity: O(elements × reads) for each key.
-  /// - Throws: `ModelError` for an operation other than `add` and `read`, or a read that returned no list.
+  /// - Complexity: O(elements × reads) per key.
+  /// - Throws: `ModelError` if an operation is neither `add` nor `read`, or a read doesn't return a list.
   package func check(_ history: History, within bounds: Bounds = Bounds()) throws(ModelError) -> Report {
     var keys = Interner<Value?>()
     var sets: [ElementTimelines] = []
     for (index, call) in history.calls.enumerated() {
-      let number = keys.number(of: call.key)
-      if number == sets.count { sets.append(ElementTimelines(history)) }
-      try sets[number].include(index)
+      let keyIndex = keys.number(of: call.key)
+      if keyIndex == sets.count { sets.append(ElementTimelines(history)) }
+      try sets[keyIndex].include(index)
     }
     var report = Report(.ok)
     for index in sets.indices {
@@ -41,39 +45,45 @@ package struct SetFull: Sendable {
     }
     let violations = report.findings.filter { !$0.isAllowed }
     report.findings = violations + report.findings.filter(\.isAllowed)
-    report.verdict = !violations.isEmpty ? .notOk : report.obstacle == nil ? .ok : .unknown
-    if !violations.isEmpty { report.obstacle = nil }
+    if !violations.isEmpty {
+      report.verdict = .notOk
+      report.obstacle = nil
+    } else if report.obstacle != nil {
+      report.verdict = .unknown
+    }
     report.counts = Self.counts(of: sets)
     return report
   }
 
   private static func counts(of sets: [ElementTimelines]) -> [Report.Count] {
-    let fates = sets.flatMap { $0.elements.map(\.fate) }
+    let statuses = sets.flatMap { $0.elements.map(\.fate) }
     return [
-      Report.Count("attempted", fates.count),
-      Report.Count("stable", fates.count(where: \.isStable)),
-      Report.Count("lost", fates.count { $0 == .lost }),
-      Report.Count("stale", fates.count { $0 == .stale }),
-      Report.Count("never-read", fates.count { $0 == .neverRead }),
+      Report.Count("attempted", statuses.count),
+      Report.Count("stable", statuses.count(where: \.isStable)),
+      Report.Count("lost", statuses.count { $0 == .lost }),
+      Report.Count("stale", statuses.count { $0 == .stale }),
+      Report.Count("never-read", statuses.count { $0 == .neverRead }),
       Report.Count("duplicated", sets.reduce(0) { $0 + $1.duplicated.count }),
     ]
   }
 
   private func findings(_ set: ElementTimelines, key: Value?, _ history: History) -> [Finding] {
-    /// One finding for all elements with the same problem. The first one is the example.
+    // Combines all the elements with the same problem into one finding, using the first as the example.
     func finding(
-      _ name: String, _ cases: [ElementTimelines.Evidence], isAllowed: Bool, _ remark: String
+      _ name: String, _ occurrences: [ElementTimelines.Evidence], isAllowed: Bool, _ suffix: String
     ) -> Finding? {
-      guard let first = cases.first else { return nil }
-      let shown = cases.prefix(10).map(\.element.inHistory).joined(separator: ", ")
-      let list = cases.count > 10 ? "\(shown) and \(cases.count - 10) more" : shown
+      guard let first = occurrences.first else { return nil }
+      let maxExamples = 10
+      let examples = occurrences.prefix(maxExamples).map(\.element.inHistory).joined(separator: ", ")
+      let list =
+        occurrences.count > maxExamples ? "\(examples) and \(occurrences.count - maxExamples) more" : examples
       let element = first.element.inHistory
-      let fact =
+      let observation =
         first.known.map { "lacks \(element) although \(history.words(of: $0)) had completed" }
         ?? "has \(element)"
       var finding = Finding(
         name, key: key, calls: [first.known, first.read].compactMap { $0 },
-        "\(list); \(history.words(of: first.read)) \(fact)\(remark)")
+        "\(list); \(history.words(of: first.read)) \(observation)\(suffix)")
       finding.isAllowed = isAllowed
       return finding
     }
@@ -81,7 +91,7 @@ package struct SetFull: Sendable {
       finding("lost", set.evidence(of: .lost), isAllowed: false, ", and no later read has it"),
       finding("duplicated", set.duplicated, isAllowed: false, " more than once"),
       finding("stale", set.evidence(of: .stale), isAllowed: !isLinearizable, ", but later reads have it"),
-      // Jepsen ignores these, and a set may have had elements before the test began.
+      // Allowed, because the set may not have been empty when the test started. Jepsen ignores these too.
       finding("unexpected", set.unexpected, isAllowed: true, ", which was never added"),
     ].compactMap { $0 }
   }

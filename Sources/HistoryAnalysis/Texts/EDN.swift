@@ -1,33 +1,41 @@
 import Checkers
 import Engine
 
-/// An element of EDN, the data notation of Clojure, with its position in the text.
+/// An element of EDN, Clojure's data notation, along with its location in the source text.
 ///
-/// Equality ignores the position, and the order of the entries of a map or a set.
+/// Equality ignores the location, as well as the order of entries in maps and sets. Ratios, metadata,
+/// namespaced maps and `##NaN` (which isn't equal to anything) aren't supported.
+///
 /// Source: Hickey, "edn-format" (github.com/edn-format/edn), 2012.
-/// Left out: ratios, metadata, namespace maps, and `##NaN`, because it equals nothing.
 package struct EDN: Sendable {
+  /// An element's type and contents.
   package indirect enum Form: Sendable {
     case nothing, bool(Bool), int(Int), float(Double), text(String), character(Unicode.Scalar)
-    /// The name without its colon, such as `jepsen/ok`.
+    /// A keyword, stored without its leading colon, such as `jepsen/ok`.
     case keyword(String)
     case symbol(String)
     case list([EDN]), vector([EDN]), map([Entry]), set([EDN])
-    /// The tag without its `#`, and the tagged element.
+    /// A tagged element. The tag is stored without its `#`.
     case tagged(String, EDN)
   }
+
+  /// A key-value pair in a map.
   package struct Entry: Hashable, Sendable {
     package var key: EDN
     package var value: EDN
+
     package init(_ key: EDN, _ value: EDN) {
       self.key = key
       self.value = value
     }
+
     fileprivate var pair: EDN { EDN(.vector([key, value])) }
   }
+
   package var form: Form
-  /// The offset in the text in bytes, counted from 0, and the line, counted from 1.
+  /// The element's zero-based byte offset in the source text.
   package var offset: Int
+  /// The one-based number of the line on which the element starts.
   package var line: Int
 
   package init(_ form: Form, offset: Int = 0, line: Int = 1) {
@@ -55,17 +63,17 @@ extension EDN.Form: Hashable {
     case (.list(let a), .list(let b)), (.vector(let a), .vector(let b)): a == b
     case (.map(let a), .map(let b)): hasSame(a.map(\.pair), b.map(\.pair))
     case (.set(let a), .set(let b)): hasSame(a, b)
-    case (.tagged(let tag, let a), .tagged(let other, let b)): tag == other && a == b
+    case (.tagged(let tag, let a), .tagged(let otherTag, let b)): tag == otherTag && a == b
     default: false
     }
   }
 
-  /// Whether two collections are equal when their order does not count.
+  /// Whether two arrays contain the same elements, in any order.
   private static func hasSame(_ a: [EDN], _ b: [EDN]) -> Bool {
-    let all = Interner(a)
-    let others = Interner(b)
-    return a.count == b.count && all.elements.count == others.elements.count
-      && all.elements.allSatisfy { others.find($0) != nil }
+    let distinctA = Interner(a)
+    let distinctB = Interner(b)
+    return a.count == b.count && distinctA.elements.count == distinctB.elements.count
+      && distinctA.elements.allSatisfy { distinctB.find($0) != nil }
   }
 
   package func hash(into hasher: inout Hasher) {
@@ -85,60 +93,60 @@ extension EDN.Form: Hashable {
     }
   }
 
-  /// A hash that does not depend on the order of the elements. A `Set` would hash each element twice, so the
-  /// work would double with each level of nesting.
+  /// Returns an order-independent hash. Building a `Set` would hash each element twice, doubling the work at
+  /// every level of nesting.
   private static func unordered(_ elements: [some Hashable]) -> Int {
-    elements.reduce(into: 0) { sum, element in
+    elements.reduce(into: 0) { result, element in
       var hasher = Hasher()
       hasher.combine(element)
-      sum ^= hasher.finalize()
+      result ^= hasher.finalize()
     }
   }
 }
 
-/// The description is text that parses back to an equal element.
+/// Formats elements as EDN. Parsing the description yields an equal element.
 extension EDN: CustomStringConvertible {
   package var description: String {
-    var out = ""
-    write(to: &out)
-    return out
+    var output = ""
+    write(to: &output)
+    return output
   }
 
-  func write(to out: inout String) {
+  func write(to output: inout String) {
     switch form {
-    case .nothing: out += "nil"
-    case .bool(let value): out += value ? "true" : "false"
-    case .int(let value): out += String(value)
-    case .float(let value): out += EDN.text(of: value)
-    case .text(let text): EDN.write(text, to: &out)
-    case .character(let scalar): out += "\\" + EDN.name(of: scalar)
-    case .keyword(let name): out += ":" + name
-    case .symbol(let name): out += name
-    case .list(let elements): EDN.write(elements, "(", ")", to: &out)
-    case .vector(let elements): EDN.write(elements, "[", "]", to: &out)
-    case .set(let elements): EDN.write(elements, "#{", "}", to: &out)
+    case .nothing: output += "nil"
+    case .bool(let value): output += value ? "true" : "false"
+    case .int(let value): output += String(value)
+    case .float(let value): output += EDN.text(of: value)
+    case .text(let text): EDN.write(text, to: &output)
+    case .character(let scalar): output += "\\" + EDN.name(of: scalar)
+    case .keyword(let name): output += ":" + name
+    case .symbol(let name): output += name
+    case .list(let elements): EDN.write(elements, "(", ")", to: &output)
+    case .vector(let elements): EDN.write(elements, "[", "]", to: &output)
+    case .set(let elements): EDN.write(elements, "#{", "}", to: &output)
     case .map(let entries):
-      out += "{"
+      output += "{"
       for (index, entry) in entries.enumerated() {
-        if index > 0 { out += ", " }
-        entry.key.write(to: &out)
-        out += " "
-        entry.value.write(to: &out)
+        if index > 0 { output += ", " }
+        entry.key.write(to: &output)
+        output += " "
+        entry.value.write(to: &output)
       }
-      out += "}"
+      output += "}"
     case .tagged(let tag, let element):
-      out += "#" + tag + " "
-      element.write(to: &out)
+      output += "#" + tag + " "
+      element.write(to: &output)
     }
   }
 
-  private static func write(_ elements: [EDN], _ open: String, _ close: String, to out: inout String) {
-    out += open
+  private static func write(_ elements: [EDN], _ open: String, _ close: String, to output: inout String) {
+    output += open
     for (index, element) in elements.enumerated() {
-      if index > 0 { out += " " }
-      element.write(to: &out)
+      if index > 0 { output += " " }
+      element.write(to: &output)
     }
-    out += close
+    output += close
   }
 
   private static func text(of number: Double) -> String {
@@ -146,35 +154,37 @@ extension EDN: CustomStringConvertible {
     return number.isNaN ? "##NaN" : String(number)
   }
 
-  private static func write(_ text: String, to out: inout String) {
-    out += "\""
+  private static func write(_ text: String, to output: inout String) {
+    output += "\""
     for scalar in text.unicodeScalars {
       switch scalar {
-      case "\"": out += "\\\""
-      case "\\": out += "\\\\"
-      case "\n": out += "\\n"
-      case "\r": out += "\\r"
-      case "\t": out += "\\t"
+      case "\"": output += "\\\""
+      case "\\": output += "\\\\"
+      case "\n": output += "\\n"
+      case "\r": output += "\\r"
+      case "\t": output += "\\t"
       case _ where isForbiddenInText(scalar):
-        for unit in String(scalar).utf16 { out += "\\u" + hex(unit) }
-      default: out.unicodeScalars.append(scalar)
+        for unit in String(scalar).utf16 { output += "\\u" + hex(unit) }
+      default: output.unicodeScalars.append(scalar)
       }
     }
-    out += "\""
+    output += "\""
   }
 
-  /// The characters that have a name in EDN.
+  /// The characters that EDN spells by name, such as `\newline`.
   static var namedCharacters: [(name: String, scalar: Unicode.Scalar)] {
     [
       ("newline", "\n"), ("return", "\r"), ("space", " "), ("tab", "\t"), ("formfeed", "\u{C}"),
       ("backspace", "\u{8}"),
     ]
   }
+
   private static func name(of scalar: Unicode.Scalar) -> String {
-    if let named = namedCharacters.first(where: { $0.scalar == scalar }) { return named.name }
+    if let match = namedCharacters.first(where: { $0.scalar == scalar }) { return match.name }
     guard isForbiddenInText(scalar), scalar.value <= 0xFFFF else { return String(scalar) }
     return "u" + hex(UInt16(scalar.value))
   }
+
   private static func hex(_ unit: UInt16) -> String {
     let digits = String(unit, radix: 16, uppercase: true)
     return String(repeating: "0", count: 4 - digits.count) + digits

@@ -1,28 +1,30 @@
 import Checkers
 import Engine
 
-/// Parses the elements of a text in EDN one after another, in linear time.
+/// A linear-time parser that reads EDN one top-level element at a time.
 ///
-/// A map must not repeat a key, and a set must not repeat an element. `#_` discards the next element, `;`
-/// begins a comment, and a comma is white space.
+/// Duplicate map keys and set elements are errors. `#_` discards the next element, `;` starts a comment, and
+/// commas count as whitespace.
 ///
-/// It also parses JSON, which differs only in its words: `null` is nil, a colon separates a key from its
-/// value, and 1.0 is the integer 1.
+/// It can also parse JSON, which needs only three changes: `null` means nil, colons count as whitespace, and
+/// 1.0 is the integer 1.
 package struct EDNReader {
-  /// The maximum depth of nested collections, tags and discarded elements.
+  /// The maximum nesting depth of collections, tags and discarded elements.
   package static let deepest = 64
 
   let source: SourceText
   private let end: Int
+  /// The offset of the next byte to read.
   private var at: Int
   private var line: Int
   private let isJSON: Bool
-  /// What is not parsed yet.
+
+  /// The byte range that hasn't been parsed yet.
   var rest: Range<Int> { at..<end }
 
   package init(_ text: String) { self.init(SourceText(text)) }
 
-  /// Parses a part of a text. `line` is the line in which the part begins.
+  /// Creates a reader for a byte range of the source. `line` is the line number at the start of that range.
   init(_ source: SourceText, in range: Range<Int>? = nil, line: Int = 1, isJSON: Bool = false) {
     let range = range ?? 0..<source.bytes.count
     self.source = source
@@ -32,14 +34,15 @@ package struct EDNReader {
     self.isJSON = isJSON
   }
 
-  /// The next element, or nil at the end of the text.
-  /// - Throws: a `Diagnostic` with line and column. The reader cannot be used after that.
+  /// Parses the next element, or returns nil at the end of the input.
+  ///
+  /// - Throws: A `Diagnostic` with the line and column of a syntax error. Don't use the reader afterward.
   package mutating func next() throws(Diagnostic) -> EDN? {
     try skipBlanks(depth: 1)
     return at < end ? try element(depth: 1) : nil
   }
 
-  /// All elements of a text.
+  /// Parses every top-level element in the text.
   package static func read(_ text: String) throws(Diagnostic) -> [EDN] {
     var reader = EDNReader(text)
     var elements: [EDN] = []
@@ -55,6 +58,7 @@ package struct EDNReader {
     default: false
     }
   }
+
   private static func isDelimiter(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: "("), UInt8(ascii: ")"), UInt8(ascii: "["), UInt8(ascii: "]"), UInt8(ascii: "{"),
@@ -64,7 +68,7 @@ package struct EDNReader {
     }
   }
 
-  /// Skips white space, comments and discarded elements.
+  /// Skips whitespace, comments and discarded elements.
   private mutating func skipBlanks(depth: Int) throws(Diagnostic) {
     while at < end {
       let byte = source.bytes[at]
@@ -85,12 +89,12 @@ package struct EDNReader {
 
   /// Parses the element that must follow `#_` or a tag.
   private mutating func follower(
-    of what: String, at start: Int, depth: Int
+    of prefix: String, at start: Int, depth: Int
   ) throws(Diagnostic) -> EDN {
     guard depth < Self.deepest else { throw tooDeep(start) }
     try skipBlanks(depth: depth + 1)
     guard at < end else {
-      throw problem("expected an element after \(quotedForMessage(what)), found the end", at: start)
+      throw problem("expected an element after \(quotedForMessage(prefix)), found the end", at: start)
     }
     return try element(depth: depth + 1)
   }
@@ -116,11 +120,12 @@ package struct EDNReader {
       let found = quotedForMessage(source.text(at..<at + 1))
       throw problem("expected an element, found \(found) with no opening bracket", at: at)
     case UInt8(ascii: "\""):
-      let (text, next, lines) = try source.quoted(from: at, to: end)
-      (at, line) = (next, line + lines)
-      return .text(text)
+      let literal = try source.quoted(from: at, to: end)
+      at = literal.end
+      line += literal.newlineCount
+      return .text(literal.text)
     case UInt8(ascii: "\\"):
-      // The character itself may be a delimiter.
+      // Consume the character unconditionally, since it may itself be a delimiter.
       at = at + 1 < end ? at + 1 + source.width(at: at + 1) : end
       return .character(try source.character(token(from: start)))
     case UInt8(ascii: "#"): return try dispatch(depth: depth)
@@ -130,12 +135,13 @@ package struct EDNReader {
     }
   }
 
-  /// Reads to the end of the token that began at `start`, and returns its range.
+  /// Advances to the next delimiter, and returns the range of the token that began at `start`.
   private mutating func token(from start: Int) -> Range<Int> {
     while at < end, !Self.isDelimiter(source.bytes[at]) { at += 1 }
     return start..<at
   }
 
+  /// Parses a collection, from its opening bracket through its closing one.
   private mutating func elements(
     behind open: String, until close: Character, depth: Int
   ) throws(Diagnostic) -> [EDN] {
@@ -175,19 +181,19 @@ package struct EDNReader {
     return entries
   }
 
-  private func refuseTwice(_ elements: [EDN], _ rule: String) throws(Diagnostic) {
-    var seen = Interner<EDN>()
-    for element in elements where !seen.insert(element) {
+  private func refuseTwice(_ elements: [EDN], _ message: String) throws(Diagnostic) {
+    var distinctElements = Interner<EDN>()
+    for element in elements where !distinctElements.insert(element) {
       let first = elements.first { $0 == element }
       throw problem(
-        "\(rule) \(shown(element)) already appears on line "
+        "\(message) \(shown(element)) already appears on line "
           + "\(first?.line ?? element.line)", at: element.offset)
     }
   }
 
   private func shown(_ element: EDN) -> String { quotedForMessage(element.description) }
 
-  /// Parses an element that begins with `#`.
+  /// Parses an element that starts with `#`: a set, an infinity or a tagged element.
   private mutating func dispatch(depth: Int) throws(Diagnostic) -> EDN.Form {
     let start = at
     if at + 1 < end, source.bytes[at + 1] == UInt8(ascii: "{") {
@@ -196,15 +202,15 @@ package struct EDNReader {
       return .set(elements)
     }
     at += 1
-    let word = token(from: start)
-    if let symbolic = try source.symbolicNumber(word) { return .float(symbolic) }
-    let tag = try source.tag(word)
+    let range = token(from: start)
+    if let infinity = try source.symbolicNumber(range) { return .float(infinity) }
+    let tag = try source.tag(range)
     return .tagged(tag, try follower(of: "#" + tag, at: start, depth: depth))
   }
 }
 
 extension EDN.Form {
-  /// What a word of JSON means. JSON has one type for all numbers, so 1.0 is 1.
+  /// The form reinterpreted by JSON's rules. JSON has a single number type, so 1.0 is the same as 1.
   fileprivate var ofJSON: EDN.Form {
     switch self {
     case .symbol("null"): .nothing

@@ -1,10 +1,12 @@
 import Checkers
 import Engine
 
-/// Converts elements of EDN to values of histories and back. Keywords, symbols, texts and characters become
-/// texts. Lists and vectors become lists. A map becomes a table with two columns. Maps and sets are sorted,
-/// because they have no order of their own.
+/// Converts between EDN elements and the values in a history.
 extension EDN {
+  /// The element as a `Value`.
+  ///
+  /// Keywords, symbols, strings and characters become text, lists, vectors and sets become lists, and maps
+  /// become two-column tables. Maps and sets are sorted, since they have no inherent order.
   package var value: Value {
     switch form {
     case .nothing: .none
@@ -17,24 +19,26 @@ extension EDN {
     case .set(let elements): .list(EDN.order(of: elements).map { elements[$0].value })
     case .map(let entries):
       .table(EDN.order(of: entries.map(\.key)).map { [entries[$0].key.value, entries[$0].value.value] })
-    // The tag is kept, so that values with different tags differ.
+    // Keep the tag, so that values with different tags aren't equal.
     case .tagged(let tag, let element): .list([.text("#" + tag), element.value])
     }
   }
 
-  /// The indices of the elements in sorted order: integers by value, then all others by their text.
+  /// Returns the elements' indices in sorted order: integers first, by value, then the rest by description.
   private static func order(of elements: [EDN]) -> [Int] {
-    let texts = elements.map(\.description)
+    let descriptions = elements.map(\.description)
     return elements.indices.sorted { a, b in
       switch (elements[a].form, elements[b].form) {
       case (.int(let a), .int(let b)): a < b
       case (.int, _): true
       case (_, .int): false
-      default: texts[a] < texts[b]
+      default: descriptions[a] < descriptions[b]
       }
     }
   }
 
+  /// Converts a value to EDN. Times become microseconds, and percentages become parts per million. A table
+  /// becomes a map if it has two columns and unique keys, or a vector of rows otherwise.
   package init(value: Value) {
     switch value {
     case .none: self.init(.nothing)

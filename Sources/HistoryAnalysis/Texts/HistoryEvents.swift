@@ -1,31 +1,35 @@
 import Checkers
 import Engine
 
-/// An event of a history: the invocation of an operation, or its completion.
+/// The invocation or completion of an operation, as it appears in a history file.
 struct HistoryEvent {
+  /// The event's `:type`. `info` is Jepsen's name for a completion with an unknown outcome.
   enum Kind: String, CaseIterable { case invoke, ok, fail, info }
-  /// nil for a transaction that only says what it did, and neither when nor for whom.
+
+  /// Nil for a standalone transaction, which records what it did but has no process or invocation.
   var process: String?
   var kind: Kind
-  /// nil in a completion that leaves it to its invocation.
+  /// The operation's name. A completion may omit it.
   var function: String?
   var key: Value?
-  /// nil when the event has no value. That is not the value `nil`.
+  /// Nil if the event has no `:value` at all, as opposed to `:value nil`.
   var value: Value?
+  /// The event's `:time`, in nanoseconds.
   var time: Int64?
   var index: Int?
-  /// For an `info`: whether the operation has ended, although its result is unknown.
+  /// For an `info` event, whether the operation is known to have finished despite its unknown outcome.
   var hasEnded = false
+  /// The event's byte offset in the file.
   var offset: Int
   var line: Int
 }
 
-/// Parses the events of a history one by one. It returns nil for events of the nemesis, which injects the
-/// faults in Jepsen.
+/// Converts EDN elements to history events, skipping those from the nemesis, Jepsen's fault injector.
 struct HistoryEventReader {
   let source: SourceText
-  /// Whether each value is a pair `[key value]`.
+  /// Whether every value is a `[key value]` pair, as in Jepsen's independent tests.
   let independent: Bool
+
   init(_ source: SourceText, independent: Bool) {
     self.source = source
     self.independent = independent
@@ -33,7 +37,8 @@ struct HistoryEventReader {
 
   private static let example = "{:process 0, :type :invoke, :f :write, :value 5}"
 
-  /// Parses an event that is a map, with or without a tag. The keys are keywords, or texts as in JSON.
+  /// Parses an event from a map, which may be tagged. Its keys can be keywords or, as in JSON, strings.
+  /// Returns nil for nemesis events.
   func event(_ element: EDN) throws(Diagnostic) -> HistoryEvent? {
     if case .tagged(_, let map) = element.form { return try event(map) }
     guard case .map(let entries) = element.form else {
@@ -48,11 +53,11 @@ struct HistoryEventReader {
     if let process, isNemesis(process) { return nil }
     let value = field("value")
     let isTransaction = value.map(isListOfOperations) ?? false
-    guard let kind = field("type"), process != nil || isTransaction && kind.word != "invoke" else {
-      let missing = ["process", "type"].filter { field($0) == nil }.map { "no :\($0)" }
+    guard let kind = field("type"), process != nil || (isTransaction && kind.word != "invoke") else {
+      let missingFields = ["process", "type"].filter { field($0) == nil }.map { "no :\($0)" }
       throw source.diagnostic(
         at: element.offset,
-        "the operation has \(missing.joined(separator: " and ")); for example: "
+        "the operation has \(missingFields.joined(separator: " and ")); for example: "
           + "\(Self.example)")
     }
     var event = try event(process, kind, field("f"), value: value, at: element)
@@ -75,23 +80,23 @@ struct HistoryEventReader {
     process.form == .keyword("nemesis") || process.form == .text("nemesis")
   }
 
-  /// Whether a value is what a transaction does: `[[:append 1 2] [:r 1 nil]]`.
+  /// Whether the value is a transaction's list of micro-operations, such as `[[:append 1 2] [:r 1 nil]]`.
   private func isListOfOperations(_ value: EDN) -> Bool {
     guard let operations = value.elements, !operations.isEmpty else { return false }
     return operations.allSatisfy { $0.elements?.first?.word != nil }
   }
 
-  private func integer(_ element: EDN?, _ rule: String) throws(Diagnostic) -> Int? {
+  private func integer(_ element: EDN?, _ expectation: String) throws(Diagnostic) -> Int? {
     switch element?.form {
     case nil, .nothing: return nil
     case .int(let value): return value
     default:
       let found = quotedForMessage(element?.description ?? "")
-      throw source.diagnostic(at: element?.offset ?? 0, "\(rule), found \(found)")
+      throw source.diagnostic(at: element?.offset ?? 0, "\(expectation), found \(found)")
     }
   }
 
-  /// Makes an event from the parts that all formats have.
+  /// Builds an event from the fields that all formats share. `element` supplies its location.
   func event(
     _ process: EDN?, _ kind: EDN, _ function: EDN?, value: EDN?, at element: EDN
   ) throws(Diagnostic) -> HistoryEvent {
@@ -112,7 +117,7 @@ struct HistoryEventReader {
       event.value = pair[1].value
       if pair[0].form != .nothing { event.key = pair[0].value }
     } else if kind == .invoke || kind == .ok {
-      // After a failure or an unknown result the key may be missing, because the invocation has it.
+      // `fail` and `info` events may omit the key, since the invocation already has it.
       throw source.diagnostic(
         at: value?.offset ?? element.offset,
         "expected [key value], which --independent requires, found "
@@ -131,18 +136,18 @@ struct HistoryEventReader {
 
   private func kind(_ element: EDN) throws(Diagnostic) -> HistoryEvent.Kind {
     if let kind = element.word.flatMap(HistoryEvent.Kind.init) { return kind }
-    // JSON has texts where EDN has keywords.
+    // Match the input's notation in the message: strings for JSON, keywords for EDN.
     var found = element.description
-    var colon = ":"
+    var prefix = ":"
     if case .text(let text) = element.form {
       found = text
-      colon = ""
+      prefix = ""
     }
-    let known = HistoryEvent.Kind.allCases.map { colon + $0.rawValue }
+    let validTypes = HistoryEvent.Kind.allCases.map { prefix + $0.rawValue }
     throw source.diagnostic(
       at: element.offset,
-      "unknown :type \(quotedForMessage(found))\(didYouMean(found, among: known)) "
-        + "(types: \(known.joined(separator: ", ")))")
+      "unknown :type \(quotedForMessage(found))\(didYouMean(found, among: validTypes)) "
+        + "(types: \(validTypes.joined(separator: ", ")))")
   }
 
   private func function(_ element: EDN) throws(Diagnostic) -> String? {
@@ -155,14 +160,15 @@ struct HistoryEventReader {
 }
 
 extension EDN {
-  /// The name of a keyword or a symbol, or a text.
+  /// The contents of a keyword, symbol or string, or nil for any other element.
   fileprivate var word: String? {
     switch form {
     case .keyword(let name), .symbol(let name), .text(let name): name
     default: nil
     }
   }
-  /// The elements of a vector or a list.
+
+  /// The contents of a vector or list, or nil for any other element.
   var elements: [EDN]? {
     switch form {
     case .vector(let elements), .list(let elements): elements

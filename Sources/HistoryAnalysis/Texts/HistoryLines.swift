@@ -1,22 +1,22 @@
 import Checkers
 import Engine
 
-/// Parses operations that stand on a line each: `3 :invoke :write 5`, as in Jepsen's `history.txt`, and the
-/// same behind the name of their logger, as in Jepsen's log.
+/// Parses histories with one operation per line, such as `3 :invoke :write 5`. Jepsen uses this format in
+/// `history.txt`, and in its log, where each operation follows the logger's name.
 ///
-/// A line may begin with its number. Behind the value may stand an error, which is any text. Text that
-/// would be skipped is refused if it looks like an operation, because a verdict without it could be wrong.
+/// A line may start with a line number, and may end with a free-form error message. Skipping an operation
+/// could lead to a wrong verdict, so it's an error if any skipped text looks like one.
 struct HistoryLines {
   private let reader: HistoryEventReader
   private var source: SourceText { reader.source }
-  /// Whether this is a log, in which other lines say other things.
+  /// Whether the input is a log, in which operations are mixed with unrelated lines.
   private let isLog: Bool
-  /// Whether the last operation has an error, which may go on in the next lines.
+  /// Whether the previous operation ended with an error message, which may continue on later lines.
   private var hasError = false
 
   static let example = "0 :invoke :write 5"
 
-  /// Returns nil when the text is no log and does not begin with an operation.
+  /// Returns nil unless the input is a log of operations, or has an operation at offset `start`.
   init?(_ reader: HistoryEventReader, from start: Int) {
     self.reader = reader
     let source = reader.source
@@ -24,7 +24,7 @@ struct HistoryLines {
     if !isLog, Self.operation(in: source.line(at: start), source) == nil { return nil }
   }
 
-  /// Whether the text has a line of one of Jepsen's loggers.
+  /// Whether any line comes from one of Jepsen's loggers.
   static func isLogOfJepsen(_ source: SourceText) -> Bool {
     source.hasLine { line in
       let words = source.text(line).split { $0 == " " || $0 == "\t" }
@@ -33,10 +33,10 @@ struct HistoryLines {
     }
   }
 
-  /// Parses a line. Returns nil when it has no operation of a client.
-  mutating func event(_ line: Range<Int>, _ number: Int) throws(Diagnostic) -> HistoryEvent? {
+  /// Parses a line, returning nil if it doesn't contain a client operation.
+  mutating func event(_ line: Range<Int>, _ lineNumber: Int) throws(Diagnostic) -> HistoryEvent? {
     let operation = isLog ? Self.logged(line, source) : Self.operation(in: line, source)
-    if let operation { return try event(operation: operation, number) }
+    if let operation { return try event(operation: operation, lineNumber) }
     let first = source.skipSpaces(from: line.lowerBound, to: line.upperBound)
     if first == line.upperBound || source.bytes[first] == UInt8(ascii: ";") { return nil }
     if isLog || hasError {
@@ -49,7 +49,7 @@ struct HistoryLines {
         + quotedForMessage(source.text(line)))
   }
 
-  /// Throws if a text that is about to be skipped looks like a client operation.
+  /// Throws if text that we're about to skip looks like a client operation.
   private func refuseOperation(in text: Range<Int>) throws(Diagnostic) {
     guard let start = Self.lookalike(in: text, source) else { return }
     let found = quotedForMessage(source.text(start..<text.upperBound))
@@ -59,31 +59,35 @@ struct HistoryLines {
         + "such as \(isLog ? "jepsen.util: " : "")\(Self.example)")
   }
 
-  private mutating func event(operation: Range<Int>, _ number: Int) throws(Diagnostic) -> HistoryEvent? {
-    var elements = EDNReader(source, in: operation, line: number)
+  private mutating func event(operation: Range<Int>, _ lineNumber: Int) throws(Diagnostic) -> HistoryEvent? {
+    var elements = EDNReader(source, in: operation, line: lineNumber)
     guard let process = try elements.next() else { return nil }
-    // The rest of a nemesis line may be anything.
+    // Nemesis lines are free-form, so stop parsing here.
     if reader.isNemesis(process) { return nil }
     let kind = try elements.next()
     let function = try elements.next()
-    let isAnswer = kind?.form == .keyword("invoke") || kind?.form == .keyword("ok")
+    let requiresValue = kind?.form == .keyword("invoke") || kind?.form == .keyword("ok")
     var value: EDN?
-    // What an operation without a result has as its value may be an error of any form.
-    do { value = try elements.next() } catch { if isAnswer { throw error } }
-    guard let kind, let function, value != nil || !isAnswer else {
+    // In `fail` and `info` events, the value may be an error message that isn't valid EDN.
+    do {
+      value = try elements.next()
+    } catch {
+      if requiresValue { throw error }
+    }
+    guard let kind, let function, value != nil || !requiresValue else {
       throw source.diagnostic(
         at: operation.lowerBound,
         "expected a process, a type, an operation and its value, such as \(Self.example), found "
           + quotedForMessage(source.text(operation)))
     }
     var event = try reader.event(
-      process, kind, function, value: value, at: EDN(.nothing, offset: process.offset, line: number))
+      process, kind, function, value: value, at: EDN(.nothing, offset: process.offset, line: lineNumber))
     try refuseOperation(in: elements.rest)
-    let error = source.text(elements.rest)
-    hasError = error.contains { !$0.isWhitespace }
-    let isTimeout = value?.form == .keyword("timed-out") || error.contains(":timed-out")
+    let errorMessage = source.text(elements.rest)
+    hasError = errorMessage.contains { !$0.isWhitespace }
+    let isTimeout = value?.form == .keyword("timed-out") || errorMessage.contains(":timed-out")
     if event.kind == .fail, event.function == "read", isTimeout {
-      // The result of the read is unknown, but the read has ended, and its process goes on.
+      // A timed-out read has an unknown result, but it's finished and its process can continue.
       event.kind = .info
       event.hasEnded = true
     }
@@ -94,13 +98,13 @@ struct HistoryLines {
 // MARK: - Finding the operation in a line
 
 extension HistoryLines {
-  /// The operation behind the logger `jepsen.util`; nil when the line has none.
+  /// Returns the range of the operation that `jepsen.util` logged on this line, if any.
   private static func logged(_ line: Range<Int>, _ source: SourceText) -> Range<Int>? {
     message(in: line, source).flatMap { operation(in: $0, source) }
   }
 
-  /// What the logger `jepsen.util` says in a line; nil for other loggers. This skips the separator, which
-  /// is `: `, ` - ` or a space, and a timestamp such as `[ 100 ]`.
+  /// Returns the range of a `jepsen.util` log message, or nil for other loggers. The range excludes the
+  /// separator (`: `, ` - ` or a space) and any timestamp, such as `[ 100 ]`.
   private static func message(in line: Range<Int>, _ source: SourceText) -> Range<Int>? {
     guard var start = source.end(of: "jepsen.util", in: line) else { return nil }
     let end = line.upperBound
@@ -118,11 +122,11 @@ extension HistoryLines {
     return start..<end
   }
 
-  /// The offset of something that resembles a client operation; nil when the text has nothing like it.
+  /// Returns the offset of anything that resembles a client operation, or nil if nothing does.
   ///
-  /// That is a type between a process and a keyword, as in `c1 :ok :read`. Jepsen's own analysis prints
-  /// `:type :ok`, which doesn't count. In a message of `jepsen.util` that begins with a number or a map, a
-  /// type in any spelling is enough.
+  /// That means an event type between a process and a keyword, as in `c1 :ok :read`, but not the `:type :ok`
+  /// that Jepsen's own analysis prints. In a `jepsen.util` message that starts with a number or a map, any
+  /// mention of an event type is enough.
   private static func lookalike(in text: Range<Int>, _ source: SourceText) -> Int? {
     func isType(_ name: some StringProtocol) -> Bool { HistoryEvent.Kind(rawValue: String(name)) != nil }
     func isKeyword(_ word: Range<Int>) -> Bool { source.bytes[word].first == UInt8(ascii: ":") }
@@ -146,7 +150,8 @@ extension HistoryLines {
     return nil
   }
 
-  /// The operation that a text begins with, without the number of its line.
+  /// Returns the range of the operation at the start of the text, excluding any line number, or nil if there
+  /// is no operation.
   private static func operation(in text: Range<Int>, _ source: SourceText) -> Range<Int>? {
     let first = source.word(from: text.lowerBound, to: text.upperBound)
     let second = source.word(from: first.upperBound, to: text.upperBound)
@@ -154,17 +159,18 @@ extension HistoryLines {
     func isKeyword(_ word: Range<Int>) -> Bool {
       word.count > 1 && source.bytes[word.lowerBound] == UInt8(ascii: ":")
     }
-    let isNumber = source.isNumber(first)
-    if isNumber, source.text(second) == ":nemesis" { return second.lowerBound..<text.upperBound }
+    let startsWithNumber = source.isNumber(first)
+    if startsWithNumber, source.text(second) == ":nemesis" { return second.lowerBound..<text.upperBound }
     if isKeyword(second) {
-      // `12:0 :invoke` is what grep -n prints.
+      // `grep -n` joins the line number to the process, as in `12:0 :invoke`.
       let colon = source.bytes[first].firstIndex(of: UInt8(ascii: ":"))
       if let colon, colon > first.lowerBound, source.isNumber(first.lowerBound..<colon) {
         return colon + 1..<text.upperBound
       }
-      return isNumber || source.text(first) == ":nemesis" ? first.lowerBound..<text.upperBound : nil
+      return startsWithNumber || source.text(first) == ":nemesis" ? first.lowerBound..<text.upperBound : nil
     }
     let third = source.word(from: second.upperBound, to: text.upperBound)
-    return isNumber && source.isNumber(second) && isKeyword(third) ? second.lowerBound..<text.upperBound : nil
+    return startsWithNumber && source.isNumber(second) && isKeyword(third)
+      ? second.lowerBound..<text.upperBound : nil
   }
 }

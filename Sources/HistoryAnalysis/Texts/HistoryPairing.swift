@@ -1,16 +1,18 @@
 import Checkers
 import Engine
 
-/// Makes calls from the events of a history. Each completion belongs to the open call of its process.
+/// Builds a history by pairing each completion with its process's pending invocation.
 struct HistoryPairing {
   private let source: SourceText
   private var history = History()
   private var processes = Interner<String>()
-  /// The open call of each process.
+  /// The index of each process's pending call, if it has one.
   private var open: [Int?] = []
   private var places = 0
+  /// The most recent `:index`, used to detect lines that are out of order.
   private var lastIndex: Int?
-  /// Whether an operation whose value is a list of micro-operations is a `txn`, whatever its `:f` says.
+  /// Whether to treat any operation whose value is a list of micro-operations as a `txn`, regardless of its
+  /// `:f`.
   private let transactions: Bool
 
   init(_ source: SourceText, transactions: Bool) {
@@ -26,11 +28,18 @@ struct HistoryPairing {
       }
       lastIndex = index
     }
-    guard let process = event.process else { return addLone(event) }
-    if event.kind == .invoke { try begin(event, process) } else { try complete(event, process) }
+    guard let process = event.process else {
+      addLone(event)
+      return
+    }
+    if event.kind == .invoke {
+      try begin(event, process)
+    } else {
+      try complete(event, process)
+    }
   }
 
-  /// The history. Call this after the last event.
+  /// Returns the completed history. Call this after adding the last event.
   func finished() -> History {
     guard transactions else { return history }
     var history = history
@@ -43,13 +52,15 @@ struct HistoryPairing {
   private func problem(_ event: HistoryEvent, _ message: String) -> Diagnostic {
     source.diagnostic(at: event.offset, message)
   }
+
   private func shown(_ name: String) -> String { quotedForMessage(name) }
-  /// The invocation of a call as text: `"write" in line 4`.
+
+  /// Describes a call's invocation, such as `"write" on line 4`.
   private func beginning(_ call: Int) -> String {
     "\(shown(history.calls[call].function)) on line \(history.calls[call].line ?? 0)"
   }
 
-  /// Adds a transaction of which nobody knows when it ran, so that it may have run at any time.
+  /// Adds a transaction that has no process or timing, treating it as concurrent with everything else.
   private mutating func addLone(_ event: HistoryEvent) {
     let value = event.value ?? .none
     let outcome: Call.Outcome =
@@ -72,9 +83,9 @@ struct HistoryPairing {
     if let call = open[process] {
       throw problem(
         event,
-        "\(name) invokes \(shown(function)), but its \(beginning(call)) is still pending; a process runs one "
-          + "operation at a time, so complete it with :ok, :fail or :info, or give each client "
-          + "its own process")
+        "\(name) invokes \(shown(function)), but its \(beginning(call)) is still pending; "
+          + "a process runs one operation at a time, so complete it with :ok, :fail or :info, "
+          + "or give each client its own process")
     }
     open[process] = history.calls.count
     var call = Call(
@@ -85,13 +96,14 @@ struct HistoryPairing {
     places += 1
   }
 
+  /// Returns the process's index, registering it if it's new.
   private mutating func number(of process: String) -> Int {
-    let number = processes.number(of: process)
-    if number == history.processes.count {
+    let index = processes.number(of: process)
+    if index == history.processes.count {
       history.processes.append(process)
       open.append(nil)
     }
-    return number
+    return index
   }
 
   private mutating func complete(_ event: HistoryEvent, _ name: String) throws(Diagnostic) {
@@ -107,10 +119,11 @@ struct HistoryPairing {
         event, "\(name) completes \(shown(function)), but it invoked \(beginning(index))")
     }
     if let key = event.key, key != call.key {
+      let invocationKey = call.key.map { "key " + shown($0.description) } ?? "no key"
       throw problem(
         event,
         "\(name) completes \(shown(call.function)) with key \(shown(key.description)), but it invoked "
-          + "\(beginning(index)) with \(call.key.map { "key " + shown($0.description) } ?? "no key")")
+          + "\(beginning(index)) with \(invocationKey)")
     }
     open[process] = nil
     let hasEnded = event.kind != .info || event.hasEnded
@@ -121,8 +134,10 @@ struct HistoryPairing {
       if transactions, (event.value ?? call.input).isTransaction { call.function = "txn" }
       if CallValues.isKnown(call, ended: event.value) {
         call.outcome = .ok
-        (call.input, call.output) = CallValues.read(
+        let values = CallValues.read(
           call.function, begun: call.input, ended: event.value ?? .none)
+        call.input = values.input
+        call.output = values.output
       } else {
         call.lacksValue = true
       }
@@ -144,31 +159,34 @@ extension Value {
   }
 }
 
-/// Finds the argument and the result of an operation in the values of its invocation and its completion.
+/// Converts between a call's input and output and the `:value` fields of its invocation and completion.
 enum CallValues {
-  /// Operations whose completion always has the result as its value, even when it equals the value of
-  /// the invocation.
+  /// Operations whose completion value is always a result, even if it equals the invocation value.
   private static let questions = ["read", "get", "dequeue", "peek", "drain"]
 
-  /// Whether an `ok` tells enough. A read without a value has an unknown result, which is not nil. The same
-  /// holds for a write of which neither end has a value.
-  static func isKnown(_ call: Call, ended: Value?) -> Bool {
-    if ended != nil { return true }
+  /// Whether an `ok` completion has enough information to use. A read with no value has an unknown result,
+  /// which isn't the same as reading nil. Likewise, a write is unknown if neither event has a value.
+  static func isKnown(_ call: Call, ended completion: Value?) -> Bool {
+    if completion != nil { return true }
     if questions.contains(call.function) || call.function == "txn" { return false }
     return call.input != .none || !Call.needArgument.contains(call.function)
   }
 
-  /// The argument and the result. Most other operations repeat the argument in their completion, and that is
-  /// no result. The completion of a transaction has its operations with the values that they read. Some
-  /// clients choose the argument late, so that only the completion has it.
-  static func read(_ function: String, begun: Value, ended: Value) -> (input: Value, output: Value) {
-    if function == "txn" { return (begun == .none ? ended : begun, ended) }
-    if questions.contains(function) { return (begun == ended ? .none : begun, ended) }
-    if begun == .none, Call.needArgument.contains(function) { return (ended, .none) }
-    return (begun, begun == ended ? .none : ended)
+  /// Derives a call's input and output from its invocation and completion values.
+  ///
+  /// Most updates simply echo their argument on completion, which doesn't count as output. A transaction
+  /// completes with its micro-operations, with the read values filled in. Some clients choose the argument
+  /// after invoking, so it appears only in the completion.
+  static func read(
+    _ function: String, begun invocation: Value, ended completion: Value
+  ) -> (input: Value, output: Value) {
+    if function == "txn" { return (invocation == .none ? completion : invocation, completion) }
+    if questions.contains(function) { return (invocation == completion ? .none : invocation, completion) }
+    if invocation == .none, Call.needArgument.contains(function) { return (completion, .none) }
+    return (invocation, invocation == completion ? .none : completion)
   }
 
-  /// The value in the completion of an `ok` call.
+  /// Returns the `:value` to write in a successful call's completion.
   static func ended(_ call: Call) -> Value {
     if call.function == "txn" || questions.contains(call.function) { return call.output }
     return call.output == .none ? call.input : call.output

@@ -2,89 +2,101 @@ import Checkers
 import Engine
 
 extension HistoryText {
-  /// A history in the format of Jepsen's `history.edn`: one line for each invocation and each completion, in
-  /// the order of their positions, with `:index` counted from 0.
+  /// Formats a history like Jepsen's `history.edn`, with one line per invocation or completion, ordered by
+  /// position and with `:index` starting at 0.
   ///
-  /// An operation that ended with an unknown result has an `:info` line with `:ended true`, which is an
-  /// extension of netsplit. An operation that never ended has its `:info` line right before the next
-  /// operation of its process, or at the end of the text. A process without a number is written by its name.
+  /// An operation that finished with an unknown outcome gets an `:info` line with `:ended true`, which is a
+  /// netsplit extension. One that never finished gets its `:info` line just before its process's next
+  /// operation, or at the end. Processes that don't have a number are written by name.
   ///
-  /// `read` returns an equal history if the processes are numbered in the order of their first calls, the
-  /// positions have no gaps, and no numbered process goes on after an unknown result.
+  /// The output round-trips through `read`, provided that processes are numbered in order of their first
+  /// calls, positions have no gaps, and no numbered process continues after an unknown outcome.
   package static func lines(of history: History) -> [String] {
-    var begins: [Int: Int] = [:]
-    var next: [Int?] = Array(repeating: nil, count: history.calls.count)
+    var previousCalls: [Int: Int] = [:]
+    var nextCalls: [Int?] = Array(repeating: nil, count: history.calls.count)
     for (index, call) in history.calls.enumerated() {
-      if let before = begins[call.process] { next[before] = index }
-      begins[call.process] = index
+      if let previous = previousCalls[call.process] { nextCalls[previous] = index }
+      previousCalls[call.process] = index
     }
-    var ends: [Line] = []
+    var lines: [Line] = []
     for (index, call) in history.calls.enumerated() {
-      ends.append(Line(place: call.invoked, rank: 1, call: index))
-      if let returned = call.returned {
-        ends.append(Line(place: returned, rank: 2, call: index))
-      } else if call.outcome == .unknown, let next = next[index] {
-        // Right before the next operation of its process.
-        ends.append(Line(place: history.calls[next].invoked, rank: 0, call: index))
+      lines.append(Line(position: call.invoked, kind: .invocation, call: index))
+      if let completion = call.returned {
+        lines.append(Line(position: completion, kind: .completion, call: index))
+      } else if call.outcome == .unknown, let next = nextCalls[index] {
+        lines.append(Line(position: history.calls[next].invoked, kind: .abandoned, call: index))
       } else {
-        ends.append(Line(place: .max, rank: 3, call: index))
+        lines.append(Line(position: .max, kind: .unfinished, call: index))
       }
     }
-    let ordered = ends.sorted { ($0.place, $0.rank, $0.call) < ($1.place, $1.rank, $1.call) }
-    return ordered.enumerated().map { index, end in
-      EDN(.map(entries(of: end, in: history, index: index))).description
+    lines.sort { ($0.position, $0.kind, $0.call) < ($1.position, $1.kind, $1.call) }
+    return lines.enumerated().map { index, line in
+      EDN(.map(entries(of: line, in: history, index: index))).description
     }
   }
 
+  /// An event to print.
   private struct Line {
-    var place: Int
-    /// The order among lines with the same position. Lines of rank 1 are invocations.
-    var rank: Int
+    /// The kinds of event, in the order they're printed when their positions are equal.
+    enum Kind: Comparable {
+      /// The call never completed, and its process is about to invoke another.
+      case abandoned
+      case invocation
+      case completion
+      /// The call still hadn't completed when the history ended.
+      case unfinished
+    }
+
+    var position: Int
+    var kind: Kind
     var call: Int
   }
 
   private static func entries(of line: Line, in history: History, index: Int) -> [EDN.Entry] {
     let call = history.calls[line.call]
-    let isBegin = line.rank == 1
-    let value = isBegin || call.outcome != .ok ? call.input : CallValues.ended(call)
+    let isInvocation = line.kind == .invocation
+    let value = isInvocation || call.outcome != .ok ? call.input : CallValues.ended(call)
     var entries: [EDN.Entry] = []
     func add(_ name: String, _ element: EDN) { entries.append(EDN.Entry(EDN(.keyword(name)), element)) }
-    add("type", EDN(.keyword(isBegin ? "invoke" : call.outcome.rawValue)))
+    add("type", EDN(.keyword(isInvocation ? "invoke" : call.outcome.rawValue)))
     add("f", keyword(call.function))
     if let key = call.key { add("key", EDN(value: key)) }
     add("value", call.function == "txn" ? transaction(value) : EDN(value: value))
     add("process", process(history.processes[call.process]))
-    if let time = isBegin ? call.invokedTime : call.returnedTime { add("time", EDN(.int(Int(time)))) }
-    if !isBegin, call.outcome == .unknown, call.returned != nil { add("ended", EDN(.bool(true))) }
+    if let time = isInvocation ? call.invokedTime : call.returnedTime { add("time", EDN(.int(Int(time)))) }
+    if !isInvocation, call.outcome == .unknown, call.returned != nil { add("ended", EDN(.bool(true))) }
     add("index", EDN(.int(index)))
     return entries
   }
 
-  /// A name as a keyword, or as a text if it is no valid keyword.
+  /// Returns the name as a keyword, or as a string if it isn't a valid keyword.
   private static func keyword(_ name: String) -> EDN {
     let keyword = EDN(.keyword(name))
-    let isRead = (try? EDNReader.read(keyword.description)) == [keyword]
-    return isRead ? keyword : EDN(.text(name))
+    let roundTrips = (try? EDNReader.read(keyword.description)) == [keyword]
+    return roundTrips ? keyword : EDN(.text(name))
   }
 
-  /// A process such as `process 3` as a number, and any other as its name.
+  /// Returns a name like `process 3` as its number, and any other name as a string.
   private static func process(_ name: String) -> EDN {
-    if name.hasPrefix("process "), let number = Int(String(name.dropFirst(8))), name == "process \(number)" {
+    let prefix = "process "
+    if name.hasPrefix(prefix), let number = Int(name.dropFirst(prefix.count)), name == prefix + String(number)
+    {
       return EDN(.int(number))
     }
     return EDN(.text(name))
   }
 
-  /// The operations of a transaction, named by keywords: `[[:append 11 1] [:r 11 nil]]`.
+  /// Converts a transaction's micro-operations, writing their names as keywords:
+  /// `[[:append 11 1] [:r 11 nil]]`.
   private static func transaction(_ value: Value) -> EDN {
     guard case .list(let operations) = value else { return EDN(value: value) }
     return EDN(
       .vector(
         operations.map { operation in
-          guard case .list(let words) = operation, case .text(let name) = words.first else {
+          guard case .list(let parts) = operation, case .text(let name) = parts.first else {
             return EDN(value: operation)
           }
-          return EDN(.vector([keyword(name)] + words.dropFirst().map { EDN(value: $0) }))
+          return EDN(.vector([keyword(name)] + parts.dropFirst().map { EDN(value: $0) }))
         }))
   }
 }

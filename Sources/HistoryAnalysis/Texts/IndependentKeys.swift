@@ -1,37 +1,41 @@
 import Checkers
 import Engine
 
-/// Recognises the values `[key value]` of Jepsen's independent tests.
+/// Detects the `[key value]` pairs that Jepsen's independent tests use as values.
 extension History {
-  /// The history with its pairs taken apart, and an operation that shows that they are pairs. nil when
-  /// nothing shows it.
+  /// The history with each pair split into a key and a value, or nil if there's no evidence of such pairs.
   ///
-  /// A client that reads a single object asks with no value. If it asks with `[7 nil]`, then 7 is a key.
-  /// Every other operation must have a pair too.
+  /// `witness` is the index of a call that provides the evidence. For example, a read of a single object
+  /// takes no argument, so a read of `[7 nil]` means that 7 is a key. Every other call must have a pair too.
   package var withIndependentKeys: (history: History, witness: Int)? {
     var history = self
     var witness: Int?
     for (index, call) in calls.enumerated() {
       guard call.key == nil, call.function != "txn" else { return nil }
-      let asked = call.input.pair
-      let told = call.output.pair
-      guard let key = (asked ?? told)?.key, asked != nil || call.input == .none,
-        told != nil || call.output == .none, told == nil || told?.key == key
+      let inputPair = call.input.pair
+      let outputPair = call.output.pair
+      guard let key = (inputPair ?? outputPair)?.key, inputPair != nil || call.input == .none,
+        outputPair != nil || call.output == .none, outputPair == nil || outputPair?.key == key
       else { return nil }
       history.calls[index].key = key
-      history.calls[index].input = asked?.value ?? .none
-      history.calls[index].output = told?.value ?? .none
-      let isPairOfPair = call.function == "cas" && key.isPair == false && asked?.value.isPair == true
-      let isQuestion =
-        !Call.needArgument.contains(call.function) && (asked ?? told)?.value == Value.none
-      if witness == nil, isPairOfPair || isQuestion { witness = index }
+      history.calls[index].input = inputPair?.value ?? .none
+      history.calls[index].output = outputPair?.value ?? .none
+      let isKeyedCompareAndSet = call.function == "cas" && !key.isPair && inputPair?.value.isPair == true
+      let isKeyedRead =
+        !Call.needArgument.contains(call.function) && (inputPair ?? outputPair)?.value == Value.none
+      if witness == nil, isKeyedCompareAndSet || isKeyedRead { witness = index }
     }
     return witness.map { (history, $0) }
   }
 }
 
 extension Value {
-  fileprivate var isPair: Bool { if case .list(let pair) = self { pair.count == 2 } else { false } }
+  fileprivate var isPair: Bool {
+    guard case .list(let elements) = self else { return false }
+    return elements.count == 2
+  }
+
+  /// The two halves of a `[key value]` list, or nil if this isn't one or its key is nil.
   fileprivate var pair: (key: Value, value: Value)? {
     guard case .list(let pair) = self, pair.count == 2, pair[0] != .none else { return nil }
     return (pair[0], pair[1])

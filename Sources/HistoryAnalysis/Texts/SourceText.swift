@@ -1,28 +1,30 @@
 import Checkers
 import Engine
 
-/// The bytes of a text that is being parsed. It turns an offset into an error message with line and column.
+/// The UTF-8 bytes of a file being parsed. All offsets and ranges are in bytes.
 struct SourceText: Sendable {
   private(set) var bytes: [UInt8]
+
   init(_ text: String) { bytes = Array(text.utf8) }
 
-  /// An error message for the line and column of a byte.
-  /// - Complexity: O(`offset`). This is fast enough, because parsing stops at the first error.
+  /// Returns a diagnostic with the line and column of the byte at `offset`.
+  ///
+  /// - Complexity: O(`offset`), which is fine because parsing stops at the first error.
   func diagnostic(at offset: Int, _ message: String) -> Diagnostic {
-    let before = bytes[..<min(offset, bytes.count)]
-    let start = before.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
-    let line = before.count { $0 == UInt8(ascii: "\n") } + 1
-    return Diagnostic(line: line, column: text(start..<before.endIndex).count + 1, message)
+    let prefix = bytes[..<min(offset, bytes.count)]
+    let lineStart = prefix.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
+    let line = prefix.count { $0 == UInt8(ascii: "\n") } + 1
+    return Diagnostic(line: line, column: text(lineStart..<prefix.endIndex).count + 1, message)
   }
 
   func text(_ range: Range<Int>) -> String { String(decoding: bytes[range], as: UTF8.self) }
 
-  /// The range from an offset to the end of its line.
+  /// Returns the range from `offset` to the end of its line, excluding the newline.
   func line(at offset: Int) -> Range<Int> {
     offset..<(bytes[offset...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count)
   }
 
-  /// The number of UTF-8 bytes of the character at an offset.
+  /// Returns the length in bytes of the Unicode scalar at `offset`.
   func width(at offset: Int) -> Int {
     let width =
       switch bytes[offset] {
@@ -38,12 +40,12 @@ struct SourceText: Sendable {
 // MARK: - Lines and words
 
 extension SourceText {
-  /// Whether a line meets the condition.
-  func hasLine(where meets: (Range<Int>) -> Bool) -> Bool {
+  /// Whether any line satisfies the predicate.
+  func hasLine(where predicate: (Range<Int>) -> Bool) -> Bool {
     var start = 0
     while start < bytes.count {
       let line = line(at: start)
-      if meets(line) { return true }
+      if predicate(line) { return true }
       start = line.upperBound + 1
     }
     return false
@@ -55,23 +57,27 @@ extension SourceText {
     default: false
     }
   }
+
+  /// Returns the offset of the first byte that isn't whitespace, or `end` if there is none.
   func skipSpaces(from start: Int, to end: Int) -> Int {
     var offset = start
     while offset < end, isSpace(at: offset) { offset += 1 }
     return offset
   }
-  /// The next word behind an offset; empty when there is none.
+
+  /// Returns the next whitespace-delimited word, or an empty range if there is none.
   func word(from start: Int, to end: Int) -> Range<Int> {
-    let first = skipSpaces(from: start, to: end)
-    var last = first
-    while last < end, !isSpace(at: last) { last += 1 }
-    return first..<last
-  }
-  func isNumber(_ word: Range<Int>) -> Bool {
-    !word.isEmpty && word.allSatisfy { (0x30...0x39).contains(bytes[$0]) }
+    let wordStart = skipSpaces(from: start, to: end)
+    var wordEnd = wordStart
+    while wordEnd < end, !isSpace(at: wordEnd) { wordEnd += 1 }
+    return wordStart..<wordEnd
   }
 
-  /// The offset behind the first occurrence of a word in a line.
+  func isNumber(_ word: Range<Int>) -> Bool {
+    !word.isEmpty && word.allSatisfy { bytes[$0].isASCIIDigit }
+  }
+
+  /// Returns the offset just past the first occurrence of `word` in the line, or nil if it doesn't occur.
   func end(of word: StaticString, in line: Range<Int>) -> Int? {
     let count = word.utf8CodeUnitCount
     guard line.count >= count else { return nil }
@@ -83,21 +89,27 @@ extension SourceText {
     }
   }
 
-  /// Replaces the numbers that stand before the maps of a history by spaces, such as those of `cat -n`
-  /// (`12 {...}`) and `grep -n` (`12:{...}`). All offsets stay as they are.
+  /// Replaces line numbers in front of maps with spaces, which preserves all offsets. Handles the output of
+  /// both `cat -n` (`12 {...}`) and `grep -n` (`12:{...}`).
   mutating func blankLineNumbers() {
     var start = 0
     while start < bytes.count {
       let line = line(at: start)
-      let first = skipSpaces(from: start, to: line.upperBound)
-      var end = first
-      while end < line.upperBound, (0x30...0x39).contains(bytes[end]) { end += 1 }
-      if end > first, end < line.upperBound, bytes[end] == UInt8(ascii: ":") { end += 1 }
-      let map = skipSpaces(from: end, to: line.upperBound)
-      if end > first, map < line.upperBound, "{#".utf8.contains(bytes[map]) {
-        for offset in first..<end { bytes[offset] = UInt8(ascii: " ") }
+      let numberStart = skipSpaces(from: start, to: line.upperBound)
+      var numberEnd = numberStart
+      while numberEnd < line.upperBound, bytes[numberEnd].isASCIIDigit { numberEnd += 1 }
+      if numberEnd > numberStart, numberEnd < line.upperBound, bytes[numberEnd] == UInt8(ascii: ":") {
+        numberEnd += 1
+      }
+      let mapStart = skipSpaces(from: numberEnd, to: line.upperBound)
+      if numberEnd > numberStart, mapStart < line.upperBound, "{#".utf8.contains(bytes[mapStart]) {
+        for offset in numberStart..<numberEnd { bytes[offset] = UInt8(ascii: " ") }
       }
       start = line.upperBound + 1
     }
   }
+}
+
+extension UInt8 {
+  var isASCIIDigit: Bool { (0x30...0x39).contains(self) }
 }

@@ -1,31 +1,42 @@
 import Checkers
 
-/// The anomalies of transactions, most severe first, with their names in Elle.
+/// A transaction anomaly, named as in Elle. The cases are ordered from most to least severe.
 ///
-/// G0 is a cycle of writes, G1a an aborted read, and G1b an intermediate read. G1c is a cycle of writes and
-/// reads, G-single a cycle with one anti-dependency (rw), and G2-item a cycle with two in a row. A variant
-/// for processes or real time is a cycle that also needs the order of a process, or real time.
+/// The `-process` and `-realtime` variants are cycles that also rely on process order or real-time order.
 ///
-/// Source: Adya, Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed
+/// Sources: Adya, Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed
 /// Transactions, PhD thesis, MIT 1999, chapters 3 and 4; Kingsbury & Alvaro, Elle: Inferring Isolation
 /// Anomalies from Experimental Observations, VLDB 2020, sections 4 and 6.
 package enum Anomaly: String, CaseIterable, Sendable {
   /// A read returned a value that was never written.
   case garbageRead = "garbage-read"
-  /// A list has the same element twice.
+  /// A list contains the same element twice.
   case duplicateElements = "duplicate-elements"
+  /// A cycle of write-write (ww) dependencies.
   case g0 = "G0"
+  /// Two reads of a list disagree, because neither is a prefix of the other.
   case incompatibleOrder = "incompatible-order"
+  /// A committed write builds on an aborted one.
   case dirtyUpdate = "dirty-update"
+  /// Aborted read: a transaction read a value written by one that aborted.
   case g1a = "G1a"
+  /// Intermediate read: a transaction read a value that wasn't its writer's final write to that key.
   case g1b = "G1b"
+  /// A transaction read its own write before making it.
   case futureRead = "future-read"
+  /// A register's values overwrote each other in a cycle.
   case cyclicVersions = "cyclic-versions"
+  /// Circular information flow: a cycle of ww and write-read (wr) dependencies.
   case g1c = "G1c"
+  /// A read contradicts the order of operations within a single transaction.
   case `internal` = "internal"
+  /// Two transactions read the same version of a key, and both then wrote to it.
   case lostUpdate = "lost-update"
+  /// A cycle with exactly one read-write (rw) anti-dependency.
   case gSingle = "G-single"
+  /// A cycle with several anti-dependencies, none of them adjacent.
   case gNonadjacent = "G-nonadjacent"
+  /// A cycle with two adjacent anti-dependencies, as in write skew.
   case g2Item = "G2-item"
   case g0Process = "G0-process"
   case g1cProcess = "G1c-process"
@@ -39,8 +50,8 @@ package enum Anomaly: String, CaseIterable, Sendable {
   case g2ItemRealtime = "G2-item-realtime"
 }
 
-/// The isolation levels, roughly from weak to strong. A level is not always stronger than the one before it:
-/// snapshot isolation allows write skew, which repeatable read forbids.
+/// A transaction isolation level. The cases run roughly from weakest to strongest, but the order is only
+/// partial: snapshot isolation allows write skew, for example, while repeatable read forbids it.
 package enum IsolationLevel: String, CaseIterable, Sendable {
   case readUncommitted = "read-uncommitted"
   case readCommitted = "read-committed"
@@ -57,7 +68,7 @@ extension IsolationLevel {
   package func proscribes(_ anomaly: Anomaly) -> Bool {
     switch anomaly {
     case .garbageRead, .duplicateElements, .g0: true
-    // The cycle is in what transactions read. With dirty reads, the versions may still have an order.
+    // This cycle is inferred from reads. If dirty reads are allowed, a valid version order may still exist.
     case .cyclicVersions: self != .readUncommitted
     case .incompatibleOrder, .dirtyUpdate, .g1a, .g1b, .futureRead, .g1c: self != .readUncommitted
     case .internal: self == .snapshotIsolation || isSerializable

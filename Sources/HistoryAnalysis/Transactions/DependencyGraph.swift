@@ -1,31 +1,39 @@
 import Checkers
 
-/// The dependencies between transactions. The first nodes are the transactions. Each other node stands for a
-/// range of transactions, so that a link to a whole range takes few edges. A path from one transaction
-/// through such nodes to the next transaction is one dependency.
+/// A directed graph of the dependencies between transactions.
+///
+/// The first `transactionCount` nodes are transactions. The rest are range nodes, each of which stands for a
+/// range of transactions, so that linking to a whole range takes only a few edges. A path from one
+/// transaction to another through range nodes counts as a single dependency.
 struct DependencyGraph {
-  /// The kind of an edge. Edges from a range node have no kind.
+  /// The kind of dependency that an edge represents. Empty for edges out of range nodes.
   struct Kind: OptionSet {
     let rawValue: UInt8
+    /// Write-write: the target overwrote a version that the source wrote.
     static let ww = Kind(rawValue: 1)
+    /// Write-read: the target read a version that the source wrote.
     static let wr = Kind(rawValue: 2)
+    /// Read-write, or anti-dependency: the target overwrote a version that the source read.
     static let rw = Kind(rawValue: 4)
+    /// The same process ran the source before the target.
     static let process = Kind(rawValue: 8)
+    /// The source completed before the target was invoked.
     static let realtime = Kind(rawValue: 16)
-    /// Added to `ww` or `rw` when only real time shows which version is newer.
+    /// Combined with `ww` or `rw` when the version order was inferred from real time alone.
     static let timed = Kind(rawValue: 32)
     static let data: Kind = [.ww, .wr, .rw]
   }
 
-  /// The evidence for an edge, for its explanation.
+  /// The details needed to explain an edge. Fields that don't apply are -1.
   struct Label {
     var key = -1
-    /// The element that the first transaction wrote, or that it read last (rw); -1 for none.
+    /// The element that the source transaction wrote or, for an rw edge, last read.
     var element = -1
-    /// The index of the read in the transaction that read; -1 for none.
+    /// The index of the read among the reading transaction's steps.
     var step = -1
   }
 
+  /// An outgoing edge.
   struct Edge {
     var to: Int
     var kind: Kind
@@ -34,10 +42,12 @@ struct DependencyGraph {
 
   let transactions: Int
   private(set) var nodes: Int
+  /// Whether the graph has any ww, wr or rw edges.
   private(set) var hasData = false
   private var loose: [(from: Int, edge: Edge)] = []
-  /// The edges of node n are `edges[starts[n]..<starts[n + 1]]` once the graph is sealed.
+  /// All edges, grouped by source node. Empty until `seal()` is called.
   private(set) var edges: [Edge] = []
+  /// Offsets into `edges`: node n's edges are `edges[edgeOffsets[n]..<edgeOffsets[n + 1]]`.
   private(set) var starts: [Int] = []
 
   init(transactions: Int) {
@@ -50,44 +60,45 @@ struct DependencyGraph {
     loose.append((from, Edge(to: to, kind: kind, label: label)))
   }
 
-  /// Sorts the edges by their source node. The edges of a node keep the order in which they were added.
+  /// Groups the edges by source node with a stable counting sort. Call this once, after adding every edge.
   mutating func seal() {
     starts = [Int](repeating: 0, count: nodes + 1)
     for (from, _) in loose { starts[from + 1] += 1 }
     for node in 0..<nodes { starts[node + 1] += starts[node] }
-    var next = starts
-    guard let filler = loose.first?.edge else { return }
-    edges = [Edge](repeating: filler, count: loose.count)
+    var nextSlots = starts
+    guard let placeholder = loose.first?.edge else { return }
+    edges = [Edge](repeating: placeholder, count: loose.count)
     for (from, edge) in loose {
-      edges[next[from]] = edge
-      next[from] += 1
+      edges[nextSlots[from]] = edge
+      nextSlots[from] += 1
     }
     loose = []
   }
 }
 
-/// A sequence of transactions with a segment tree, so that a link to any range of n members takes
-/// O(log n) edges.
+/// A segment tree over a sequence of transactions, embedded in a dependency graph, so that linking to any
+/// range of its n members takes only O(log n) edges.
 struct Row {
   let members: [Int]
-  /// The node of the graph that is the root of the tree. The tree numbers its nodes from 1: node i has the
-  /// children 2i and 2i + 1, and the nodes from `members.count` on are the members.
+  /// The graph node at the root of the tree.
   private let base: Int
 
   init(_ members: [Int], in graph: inout DependencyGraph) {
     self.members = members
     base = graph.addNodes(max(0, members.count - 1))
-    for inner in stride(from: 1, to: members.count, by: 1) {
-      graph.link(node(inner), node(2 * inner), [])
-      graph.link(node(inner), node(2 * inner + 1), [])
+    for parent in stride(from: 1, to: members.count, by: 1) {
+      graph.link(node(parent), node(2 * parent), [])
+      graph.link(node(parent), node(2 * parent + 1), [])
     }
   }
 
-  private func node(_ place: Int) -> Int {
-    place < members.count ? base + place - 1 : members[place - members.count]
+  /// Maps a tree index to a graph node. Tree indices start at 1, index i has children 2i and 2i + 1, and the
+  /// indices from `members.count` onward are the leaves.
+  private func node(_ treeIndex: Int) -> Int {
+    treeIndex < members.count ? base + treeIndex - 1 : members[treeIndex - members.count]
   }
 
-  /// Links one transaction to all members in the range.
+  /// Links a transaction to every member in the range.
   func link(
     _ from: Int, _ range: Range<Int>, _ kind: DependencyGraph.Kind, _ label: DependencyGraph.Label,
     in graph: inout DependencyGraph
@@ -103,27 +114,28 @@ struct Row {
         high -= 1
         graph.link(from, node(high), kind, label)
       }
-      low = low / 2
-      high = high / 2
+      low /= 2
+      high /= 2
     }
   }
 
-  /// Links one transaction to all members in the range except those at `places`, which must be in
-  /// ascending order.
+  /// Links a transaction to every member in the range except those at `excludedIndices`, which must be
+  /// sorted.
   func link(
-    _ from: Int, _ range: Range<Int>, except places: [Int], _ kind: DependencyGraph.Kind,
+    _ from: Int, _ range: Range<Int>, except excludedIndices: [Int], _ kind: DependencyGraph.Kind,
     _ label: DependencyGraph.Label, in graph: inout DependencyGraph
   ) {
     var low = range.lowerBound
-    for place in places where range.contains(place) {
-      link(from, low..<place, kind, label, in: &graph)
-      low = place + 1
+    for index in excludedIndices where range.contains(index) {
+      link(from, low..<index, kind, label, in: &graph)
+      low = index + 1
     }
     link(from, low..<range.upperBound, kind, label, in: &graph)
   }
 }
 
 extension DependencyGraph {
+  /// Adds range nodes and returns the index of the first one.
   fileprivate mutating func addNodes(_ count: Int) -> Int {
     nodes += count
     return nodes - count

@@ -1,25 +1,26 @@
 import Checkers
 
-/// An anomaly with its proof, which refers to transactions by number. `TransactionWords` makes the
-/// text for people.
+/// An instance of an anomaly, with evidence that refers to transactions and keys by index. `AnomalyExplainer`
+/// turns it into a readable finding.
 struct FoundAnomaly {
   var anomaly: Anomaly
   var key: Int?
-  /// The transactions that the sentence calls T1, T2, ..., in this order.
+  /// The transactions involved, which the explanation calls T1, T2 and so on.
   var transactions: [Int]
+  /// Empty if the explanation should be generated from `cycle`.
   var sentence = ""
   var cycle: [CycleSearch.Hop] = []
-  /// Another anomaly that this one proves, although its edges are unknown.
+  /// Another anomaly that must also be present, even though we can't identify its edges.
   var implied: Anomaly?
 }
 
-/// The first example of each anomaly, in the order in which they were found.
+/// Collects the first instance of each anomaly, in order of discovery.
 struct FoundAnomalies {
   private(set) var all: [FoundAnomaly] = []
 
   func has(_ anomaly: Anomaly) -> Bool { all.contains { $0.anomaly == anomaly } }
 
-  mutating func add(_ found: FoundAnomaly) {
-    if !has(found.anomaly) { all.append(found) }
+  mutating func add(_ instance: FoundAnomaly) {
+    if !has(instance.anomaly) { all.append(instance) }
   }
 }

@@ -1,23 +1,25 @@
 import Checkers
 
-/// Infers the order in which elements were appended to lists, and the dependencies that follow from it.
+/// Infers the order of appends to each list, and the dependencies that this order implies.
 ///
-/// A read of a list shows all its earlier versions, so the longest read gives the order. An element that no
-/// read shows came after all elements that some read shows. If reads contradict each other, only their common
-/// prefix counts.
+/// Reading a list reveals all of its earlier versions, so the longest read determines the order. An element
+/// that was never read must have been appended after every element that was. If reads disagree, only their
+/// common prefix is used.
 struct ListVersions {
   private let history: TransactionHistory
-  /// For each key: the elements whose order is certain, in this order.
+  /// For each key, the elements whose order is known, oldest first.
   private var orders: [[Int]]
-  /// For each element: its index in that order, or -1.
+  /// Each element's position in its key's order, or -1 if it's unknown.
   private var places: [Int]
-  /// The reads of each key. `distinct` is the length of the longest prefix that has no element twice.
+  /// The reads of each key.
   private var reads: [[Read]]
   private(set) var anomalies = FoundAnomalies()
 
+  /// A read, identified by its transaction and its index among that transaction's steps.
   private struct Read {
     var transaction: Int
     var step: Int
+    /// The length of the longest prefix of the result that contains no duplicates.
     var distinct: Int
   }
 
@@ -37,88 +39,97 @@ struct ListVersions {
     history.transactions[read.transaction].steps[read.step].elements
   }
 
+  /// Groups the reads by key, and reports any that contain duplicate elements.
   private mutating func collectReads() {
-    var seen = [Int](repeating: -1, count: history.elements.count)
-    var stamp = 0
+    var lastReadOfElement = [Int](repeating: -1, count: history.elements.count)
+    var readIndex = 0
     for transaction in history.answered {
       for (index, step) in history.transactions[transaction].steps.enumerated() where !step.isWrite {
-        var distinct = step.elements.count
-        for (place, element) in step.elements.enumerated() {
-          if seen[element] == stamp, distinct == step.elements.count { distinct = place }
-          seen[element] = stamp
+        var uniquePrefixLength = step.elements.count
+        for (position, element) in step.elements.enumerated() {
+          if lastReadOfElement[element] == readIndex, uniquePrefixLength == step.elements.count {
+            uniquePrefixLength = position
+          }
+          lastReadOfElement[element] = readIndex
         }
-        if distinct < step.elements.count {
-          let twice = history.named(step.elements[distinct])
+        if uniquePrefixLength < step.elements.count {
+          let duplicate = history.named(step.elements[uniquePrefixLength])
           anomalies.add(
             FoundAnomaly(
               anomaly: .duplicateElements, key: step.key, transactions: [transaction],
-              sentence: "T1 read \(history.seen(step)), with \(twice) twice, though it was appended once."))
+              sentence: "T1 read \(history.seen(step)), with \(duplicate) twice, "
+                + "though it was appended once."
+            ))
         }
-        reads[step.key].append(Read(transaction: transaction, step: index, distinct: distinct))
-        stamp += 1
+        reads[step.key].append(Read(transaction: transaction, step: index, distinct: uniquePrefixLength))
+        readIndex += 1
       }
     }
   }
 
+  /// Infers a key's order from its longest read, and reports any read that isn't a prefix of that one.
   private mutating func order(_ key: Int) {
     var longest: Read?
-    for read in reads[key] where read.distinct > longest?.distinct ?? 0 { longest = read }
+    for read in reads[key] where read.distinct > (longest?.distinct ?? 0) { longest = read }
     guard let longest else { return }
-    let all = elements(longest).prefix(longest.distinct)
-    var shared = all.count
+    let longestPrefix = elements(longest).prefix(longest.distinct)
+    var commonLength = longestPrefix.count
     for read in reads[key] {
-      let agreed = zip(elements(read).prefix(read.distinct), all).prefix { $0 == $1 }.count
-      guard agreed < read.distinct else { continue }
-      shared = min(shared, agreed)
-      let one = history.transactions[read.transaction].steps[read.step]
-      let other = elements(longest)
+      let matchLength = zip(elements(read).prefix(read.distinct), longestPrefix).prefix { $0 == $1 }.count
+      guard matchLength < read.distinct else { continue }
+      commonLength = min(commonLength, matchLength)
+      let step = history.transactions[read.transaction].steps[read.step]
+      let isSameReader = read.transaction == longest.transaction
       anomalies.add(
         FoundAnomaly(
           anomaly: .incompatibleOrder, key: key,
-          transactions: read.transaction == longest.transaction
-            ? [read.transaction] : [read.transaction, longest.transaction],
-          sentence:
-            "T1 read \(history.seen(one)) and \(read.transaction == longest.transaction ? "T1" : "T2")"
-            + " read it as \(history.list(other)): neither list is a prefix of the other, so no single order "
-            + "of appends explains both."))
+          transactions: isSameReader ? [read.transaction] : [read.transaction, longest.transaction],
+          sentence: "T1 read \(history.seen(step)) and \(isSameReader ? "T1" : "T2") read it as "
+            + "\(history.list(elements(longest))): neither list is a prefix of the other, "
+            + "so no single order of appends explains both."))
     }
-    orders[key] = Array(all.prefix(shared))
-    for (place, element) in orders[key].enumerated() { places[element] = place }
+    orders[key] = Array(longestPrefix.prefix(commonLength))
+    for (position, element) in orders[key].enumerated() { places[element] = position }
     findTurnedAppends(key, in: longest)
   }
 
-  /// Finds a list that has the appends of one transaction in a different order than the
-  /// transaction made them.
+  /// Reports a list in which one transaction's appends appear out of order.
   private mutating func findTurnedAppends(_ key: Int, in read: Read) {
-    var last: [Int: Int] = [:]
+    var lastElementByWriter: [Int: Int] = [:]
     for element in orders[key] {
       guard let writer = history.elements[element].writer else { continue }
-      // The elements of a transaction are numbered in the order of its appends.
-      guard let before = last.updateValue(element, forKey: writer), element < before else { continue }
-      let isOwn = writer == read.transaction
+      // A transaction's elements are indexed in the order it appended them.
+      guard let previous = lastElementByWriter.updateValue(element, forKey: writer), element < previous else {
+        continue
+      }
+      let step = history.transactions[read.transaction].steps[read.step]
+      let readerIsWriter = writer == read.transaction
       anomalies.add(
         FoundAnomaly(
-          anomaly: .internal, key: key, transactions: isOwn ? [writer] : [read.transaction, writer],
-          sentence: "T1 read \(history.seen(history.transactions[read.transaction].steps[read.step])), though"
-            + " \(isOwn ? "T1" : "T2") appended \(history.named(element)) before \(history.named(before))."))
+          anomaly: .internal, key: key, transactions: readerIsWriter ? [writer] : [read.transaction, writer],
+          sentence: "T1 read \(history.seen(step)), though \(readerIsWriter ? "T1" : "T2") appended "
+            + "\(history.named(element)) before \(history.named(previous))."
+        ))
       return
     }
   }
 
+  /// Reports a successful append that builds on an aborted one.
   private mutating func findDirtyUpdate(_ key: Int) {
-    var aborted: Int?
+    var lastAbortedElement: Int?
     for element in orders[key] {
       guard let writer = history.elements[element].writer else { continue }
-      if history.isAborted(element) { aborted = element }
-      guard let below = aborted, let lost = history.elements[below].writer,
+      if history.isAborted(element) { lastAbortedElement = element }
+      guard let abortedElement = lastAbortedElement,
+        let abortedWriter = history.elements[abortedElement].writer,
         history.call(writer).outcome == .ok
       else { continue }
       anomalies.add(
         FoundAnomaly(
-          anomaly: .dirtyUpdate, key: key, transactions: [lost, writer],
+          anomaly: .dirtyUpdate, key: key, transactions: [abortedWriter, writer],
           sentence:
-            "T2's append of \(history.named(element)) to \(history.keys[key]) builds on T1's append of"
-            + " \(history.named(below)), though T1 failed."))
+            "T2's append of \(history.named(element)) to \(history.keys[key]) builds on "
+            + "T1's append of \(history.named(abortedElement)), though T1 failed."))
       return
     }
   }
@@ -127,86 +138,94 @@ struct ListVersions {
 // MARK: - Dependencies
 
 extension ListVersions {
+  /// Adds the ww, wr and rw edges for every key.
   func link(in graph: inout DependencyGraph) {
-    var unread = [[Int]](repeating: [], count: history.keys.count)
-    for (number, element) in history.elements.enumerated() where places[number] < 0 {
-      guard let writer = history.committedWriter(number), unread[element.key].last != writer else { continue }
-      unread[element.key].append(writer)
+    var unreadWriters = [[Int]](repeating: [], count: history.keys.count)
+    for (index, element) in history.elements.enumerated() where places[index] < 0 {
+      guard let writer = history.committedWriter(index), unreadWriters[element.key].last != writer else {
+        continue
+      }
+      unreadWriters[element.key].append(writer)
     }
     for key in history.keys.indices {
-      link(key, rest: Row(unread[key], in: &graph), in: &graph)
+      link(key, rest: Row(unreadWriters[key], in: &graph), in: &graph)
     }
   }
 
-  private func link(_ key: Int, rest: Row, in graph: inout DependencyGraph) {
+  /// Adds the edges for one key. `unreadWriters` holds the transactions whose appends have no known position,
+  /// and therefore follow all the others.
+  private func link(_ key: Int, rest unreadWriters: Row, in graph: inout DependencyGraph) {
     let order = orders[key]
-    let late = placesOf(rest.members)
-    /// For each place of the order: the transaction of the next committed append, there or later.
-    var next = [Int?](repeating: nil, count: order.count + 1)
-    var after: Int?
-    for place in order.indices.reversed() {
-      if let writer = history.committedWriter(order[place]) { after = writer }
-      next[place] = after
+    let unreadIndices = placesOf(unreadWriters.members)
+    // For each position, the writer of the first committed append at or after it.
+    var nextWriters = [Int?](repeating: nil, count: order.count + 1)
+    var nextWriter: Int?
+    for position in order.indices.reversed() {
+      if let writer = history.committedWriter(order[position]) { nextWriter = writer }
+      nextWriters[position] = nextWriter
     }
-    var last: (element: Int, writer: Int)?
+    var previous: (element: Int, writer: Int)?
     for element in order {
       guard let writer = history.committedWriter(element) else { continue }
-      if let last, last.writer != writer {
-        graph.link(last.writer, writer, .ww, .init(key: key, element: last.element))
+      if let previous, previous.writer != writer {
+        graph.link(previous.writer, writer, .ww, .init(key: key, element: previous.element))
       }
-      last = (element, writer)
+      previous = (element, writer)
     }
-    if let last {
-      rest.link(
-        last.writer, except: late[last.writer], .ww, .init(key: key, element: last.element), in: &graph)
+    if let previous {
+      unreadWriters.link(
+        previous.writer, except: unreadIndices[previous.writer], .ww,
+        .init(key: key, element: previous.element), in: &graph)
     }
     for read in reads[key] {
-      let seen = elements(read)
+      let readElements = elements(read)
       let reader = read.transaction
       let label = DependencyGraph.Label(key: key, step: read.step)
-      if let from = seen.last(where: { history.committedWriter($0) != nil }),
-        let writer = history.committedWriter(from), writer != reader
+      if let element = readElements.last(where: { history.committedWriter($0) != nil }),
+        let writer = history.committedWriter(element), writer != reader
       {
-        graph.link(writer, reader, .wr, .init(key: key, element: from, step: read.step))
+        graph.link(writer, reader, .wr, .init(key: key, element: element, step: read.step))
       }
-      // If the read ends with an append of the reader, the edges of that append already say what follows.
-      if let top = seen.last, history.elements[top].writer == reader { continue }
-      guard read.distinct == seen.count, seen.count <= order.count,
-        seen.last.map({ places[$0] == seen.count - 1 }) ?? true
-      else { continue }
-      if let writer = next[seen.count] {
+      // If the list ends with the reader's own append, that append's ww edges already order what follows.
+      if let lastElement = readElements.last, history.elements[lastElement].writer == reader { continue }
+      // Only a read that's a prefix of the known order tells us which append it missed.
+      guard read.distinct == readElements.count, readElements.count <= order.count else { continue }
+      if let lastElement = readElements.last, places[lastElement] != readElements.count - 1 { continue }
+      if let writer = nextWriters[readElements.count] {
         if writer != reader { graph.link(reader, writer, .rw, label) }
       } else {
-        rest.link(reader, except: late[reader], .rw, label, in: &graph)
+        unreadWriters.link(reader, except: unreadIndices[reader], .rw, label, in: &graph)
       }
     }
   }
 
   private func placesOf(_ members: [Int]) -> [Int: Int] {
-    var places: [Int: Int] = [:]
-    for (place, member) in members.enumerated() { places[member] = place }
-    return places
+    var indices: [Int: Int] = [:]
+    for (index, member) in members.enumerated() { indices[member] = index }
+    return indices
   }
 
-  /// The first append of a transaction to the key that came after `element`, or after what `read` shows if
-  /// `element` is nil.
+  /// Returns the transaction's first append to the key that follows `element` or, if `element` is nil, that
+  /// follows the elements in `read`.
   func append(by transaction: Int, to key: Int, after element: Int?, read: [Int]) -> Int? {
     let steps = history.transactions[transaction].steps
     return steps.first { step in
       guard step.isWrite, step.key == key else { return false }
-      let place = places[step.elements[0]]
-      guard place >= 0 else { return true }
-      return element.map { places[$0] < place } ?? (place >= read.count)
+      let position = places[step.elements[0]]
+      guard position >= 0 else { return true }
+      if let element { return places[element] < position }
+      return position >= read.count
     }?.elements[0]
   }
 }
 
 extension Row {
+  /// Links a transaction to every member except the one at `excludedIndex`, if given.
   fileprivate func link(
-    _ from: Int, except place: Int?, _ kind: DependencyGraph.Kind, _ label: DependencyGraph.Label,
+    _ from: Int, except excludedIndex: Int?, _ kind: DependencyGraph.Kind, _ label: DependencyGraph.Label,
     in graph: inout DependencyGraph
   ) {
     link(
-      from, 0..<members.count, except: place.map { [$0] } ?? [], kind, label, in: &graph)
+      from, 0..<members.count, except: excludedIndex.map { [$0] } ?? [], kind, label, in: &graph)
   }
 }

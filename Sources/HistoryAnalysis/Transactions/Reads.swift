@@ -1,6 +1,6 @@
 import Checkers
 
-/// Finds the anomalies that reads show without any knowledge of the version order.
+/// Finds the anomalies that can be detected from reads alone, without knowing the version order.
 struct Reads {
   private let history: TransactionHistory
   private(set) var anomalies = FoundAnomalies()
@@ -23,9 +23,9 @@ struct Reads {
       guard let writer = history.elements[element].writer else {
         if history.isIncomplete { continue }
         let name = history.named(element)
-        let sentence = "T1 read \(history.seen(step)), but no transaction wrote \(name)."
+        let explanation = "T1 read \(history.seen(step)), but no transaction wrote \(name)."
         anomalies.add(
-          FoundAnomaly(anomaly: .garbageRead, key: step.key, transactions: [reader], sentence: sentence))
+          FoundAnomaly(anomaly: .garbageRead, key: step.key, transactions: [reader], sentence: explanation))
         continue
       }
       guard history.isAborted(element) else { continue }
@@ -37,92 +37,97 @@ struct Reads {
             + (isList
               ? "with T2's append of \(name), though T2 failed." : "which T2 wrote, though T2 failed.")))
     }
-    guard let last = step.elements.last, let writer = history.elements[last].writer, writer != reader,
-      let later = history.elements[last].successor, !step.elements.contains(later)
+    guard let lastElement = step.elements.last, let writer = history.elements[lastElement].writer,
+      writer != reader,
+      let successor = history.elements[lastElement].successor, !step.elements.contains(successor)
     else { return }
-    let name = history.named(last)
-    let next = history.named(later)
+    let name = history.named(lastElement)
+    let successorName = history.named(successor)
     anomalies.add(
       FoundAnomaly(
         anomaly: .g1b, key: step.key, transactions: [reader, writer],
         sentence: "T1 read \(history.seen(step)), an intermediate state of T2, which "
-          + (isList ? "appended \(name) and then \(next)." : "wrote \(name) and then \(next).")))
+          + (isList
+            ? "appended \(name) and then \(successorName)." : "wrote \(name) and then \(successorName).")))
   }
 
-  /// Finds reads that contradict what the transaction itself did before, and reads of what it
-  /// wrote only later.
+  /// Finds reads that contradict the transaction's own earlier operations, or that see its later writes.
   private mutating func findInternal(_ transaction: Int) {
-    /// For each key: the elements with which a read must end, and whether these are all elements.
-    var expected: [Int: (end: [Int], isAll: Bool)] = [:]
-    var written: Set<Int> = []
+    // For each key, the suffix that the next read must have, and whether that's the entire expected value.
+    var expectations: [Int: (suffix: [Int], isExact: Bool)] = [:]
+    var writtenElements: Set<Int> = []
     for step in history.transactions[transaction].steps {
       if step.isWrite {
-        written.insert(step.elements[0])
-        let before = expected[step.key] ?? ([], false)
-        expected[step.key] =
+        writtenElements.insert(step.elements[0])
+        let previous = expectations[step.key] ?? ([], false)
+        expectations[step.key] =
           history.kind == .register
-          ? (step.elements, true) : (before.end + step.elements, before.isAll)
+          ? (step.elements, true) : (previous.suffix + step.elements, previous.isExact)
         continue
       }
-      if let early = step.elements.first(where: {
-        history.elements[$0].writer == transaction && !written.contains($0)
+      if let futureElement = step.elements.first(where: {
+        history.elements[$0].writer == transaction && !writtenElements.contains($0)
       }) {
         anomalies.add(
           FoundAnomaly(
             anomaly: .futureRead, key: step.key, transactions: [transaction],
-            sentence: "T1 read \(history.seen(step)) before it wrote \(history.named(early)) itself."))
+            sentence: "T1 read \(history.seen(step)) before it wrote "
+              + "\(history.named(futureElement)) itself.")
+        )
       }
-      if let (end, isAll) = expected[step.key],
-        isAll ? step.elements != end : !Array(step.elements.suffix(end.count)).elementsEqual(end)
+      if let (suffix, isExact) = expectations[step.key],
+        isExact ? step.elements != suffix : !Array(step.elements.suffix(suffix.count)).elementsEqual(suffix)
       {
-        let wanted = history.kind == .register ? history.value(end) : history.list(end)
+        let expectedText = history.kind == .register ? history.value(suffix) : history.list(suffix)
         anomalies.add(
           FoundAnomaly(
             anomaly: .internal, key: step.key, transactions: [transaction],
             sentence: "T1 read \(history.seen(step)), but given its own earlier operations, it should "
-              + (isAll ? "be \(wanted)." : "end in \(wanted)."),
-            implied: isFuzzy(end, step.elements, transaction) ? .gSingle : nil))
+              + (isExact ? "be \(expectedText)." : "end in \(expectedText)."),
+            implied: isFuzzy(suffix, step.elements, transaction) ? .gSingle : nil))
       }
-      expected[step.key] = (step.elements, true)
+      expectations[step.key] = (step.elements, true)
     }
   }
 
-  /// Whether a transaction read two values of a register that two other transactions wrote. Whichever of
-  /// these wrote later, the reader saw its value and also missed it, which is G-single.
-  private func isFuzzy(_ one: [Int], _ other: [Int], _ reader: Int) -> Bool {
-    guard history.kind == .register, let first = one.first.flatMap(history.committedWriter),
-      let second = other.first.flatMap(history.committedWriter)
+  /// Whether the reader saw two values of a register, written by two other transactions. Whichever write came
+  /// second, the reader both saw it and missed it, which implies G-single.
+  private func isFuzzy(_ firstRead: [Int], _ secondRead: [Int], _ reader: Int) -> Bool {
+    guard history.kind == .register, let firstWriter = firstRead.first.flatMap(history.committedWriter),
+      let secondWriter = secondRead.first.flatMap(history.committedWriter)
     else { return false }
-    return first != second && first != reader && second != reader
+    return firstWriter != secondWriter && firstWriter != reader && secondWriter != reader
   }
 
   /// Finds two transactions that read the same version of a key and then both wrote to the key.
   private mutating func findLostUpdates() {
     var versions = Interner<Version>()
-    var updaters: [(transaction: Int, step: Int)] = []
+    var firstUpdaters: [(transaction: Int, step: Int)] = []
     for transaction in history.answered {
-      var first: [Int: Int] = [:]
-      var written: Set<Int> = []
+      var firstReadByKey: [Int: Int] = [:]
+      var writtenKeys: Set<Int> = []
       let steps = history.transactions[transaction].steps
-      for (place, step) in steps.enumerated() {
+      for (index, step) in steps.enumerated() {
         guard step.isWrite else {
-          if !written.contains(step.key), first[step.key] == nil { first[step.key] = place }
+          if !writtenKeys.contains(step.key), firstReadByKey[step.key] == nil {
+            firstReadByKey[step.key] = index
+          }
           continue
         }
-        guard written.insert(step.key).inserted, let read = first[step.key] else { continue }
+        guard writtenKeys.insert(step.key).inserted, let read = firstReadByKey[step.key] else { continue }
         let version = Version(key: step.key, elements: steps[read].elements)
         guard isInstalled(version, for: transaction) else { continue }
-        let number = versions.number(of: version)
-        if number == updaters.count {
-          updaters.append((transaction, read))
+        let versionIndex = versions.number(of: version)
+        if versionIndex == firstUpdaters.count {
+          firstUpdaters.append((transaction, read))
         } else {
-          add(version, updaters[number], (transaction, read))
+          add(version, firstUpdaters[versionIndex], (transaction, read))
         }
       }
     }
   }
 
-  /// Whether the version is the initial one, or the final write of another transaction that committed.
+  /// Whether the version is the initial one, or the final write of another committed transaction.
   private func isInstalled(_ version: Version, for reader: Int) -> Bool {
     guard let last = version.elements.last else { return true }
     guard let writer = history.committedWriter(last), writer != reader else { return false }
@@ -130,23 +135,24 @@ struct Reads {
   }
 
   private mutating func add(
-    _ version: Version, _ one: (transaction: Int, step: Int), _ other: (transaction: Int, step: Int)
+    _ version: Version, _ first: (transaction: Int, step: Int), _ second: (transaction: Int, step: Int)
   ) {
     let key = version.key
     func hop(_ from: (transaction: Int, step: Int), _ to: Int) -> CycleSearch.Hop {
       let label = DependencyGraph.Label(key: key, element: version.elements.last ?? -1, step: from.step)
       return .init(from: from.transaction, to: to, kind: .rw, label: label)
     }
-    let seen = history.seen(history.transactions[one.transaction].steps[one.step])
+    let readText = history.seen(history.transactions[first.transaction].steps[first.step])
     anomalies.add(
       FoundAnomaly(
-        anomaly: .lostUpdate, key: key, transactions: [one.transaction, other.transaction],
+        anomaly: .lostUpdate, key: key, transactions: [first.transaction, second.transaction],
         sentence:
-          "T1 and T2 both read \(seen) and then wrote to \(history.keys[key]), so neither saw the "
+          "T1 and T2 both read \(readText) and then wrote to \(history.keys[key]), so neither saw the "
           + "other's write.",
-        cycle: [hop(one, other.transaction), hop(other, one.transaction)]))
+        cycle: [hop(first, second.transaction), hop(second, first.transaction)]))
   }
 
+  /// A key's value as seen by a read.
   private struct Version: Hashable {
     var key: Int
     var elements: [Int]

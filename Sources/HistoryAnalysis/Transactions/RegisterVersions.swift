@@ -1,23 +1,25 @@
 import Checkers
 import Engine
 
-/// Infers the order in which the values of registers were written, as far as it is certain, and the
-/// dependencies that follow from it.
+/// Infers as much as possible about the order of each register's values, and the dependencies that this order
+/// implies.
 ///
-/// The initial value is the oldest. If a transaction read a value and then wrote another, its value is newer,
-/// unless information flowed in a cycle (G1c). With real time, a value is also older than another if a
-/// transaction that used the first had ended before a transaction that used the second began.
+/// The initial value is the oldest. If a transaction reads one value and then writes another, the second is
+/// newer, unless information flowed in a cycle (G1c). Under real-time order, a value is also older than
+/// another if some transaction that used the first completed before one that used the second was invoked.
 struct RegisterVersions {
   private let history: TransactionHistory
-  /// The reads of each value, and the reads of the initial value of each key.
+  /// The reads of each element, excluding those by its own writer.
   private var readers: [[Read]]
+  /// The reads of each key's initial value.
   private var firstReaders: [[Read]]
-  /// For each value: the transactions that read it and then wrote to its key. For each key: the transactions
-  /// that committed a write to it.
+  /// For each element, the transactions that read it and then wrote to its key.
   private var successors: [[Int]]
+  /// For each key, the committed transactions that wrote to it.
   private var writers: [[Int]]
   private(set) var anomalies = FoundAnomalies()
 
+  /// A read, identified by its transaction and its index among that transaction's steps.
   private struct Read {
     var transaction: Int
     var step: Int
@@ -35,48 +37,53 @@ struct RegisterVersions {
     findCyclicVersions(within: bounds)
   }
 
+  /// Indexes the reads and writes of a committed transaction.
   private mutating func collect(_ index: Int, _ transaction: TransactionHistory.Transaction) {
-    /// The values that the transaction has read, for each key to which it has not written yet.
-    var read: [Int: [Int]] = [:]
-    var written: Set<Int> = []
-    let knowsReads = history.call(index).outcome == .ok
-    for (place, step) in transaction.steps.enumerated() {
+    // For each key, the elements that the transaction read before it first wrote to that key.
+    var readsBeforeWrite: [Int: [Int]] = [:]
+    var writtenKeys: Set<Int> = []
+    let hasReadResults = history.call(index).outcome == .ok
+    for (stepIndex, step) in transaction.steps.enumerated() {
       if step.isWrite {
-        guard written.insert(step.key).inserted else { continue }
+        guard writtenKeys.insert(step.key).inserted else { continue }
         writers[step.key].append(index)
-        for element in read[step.key] ?? [] where history.elements[element].writer != index {
+        for element in readsBeforeWrite[step.key] ?? [] where history.elements[element].writer != index {
           if successors[element].last != index { successors[element].append(index) }
           findDirtyUpdate(of: element, by: index)
         }
-      } else if knowsReads {
+      } else if hasReadResults {
         guard let element = step.elements.first else {
-          firstReaders[step.key].append(Read(transaction: index, step: place))
+          firstReaders[step.key].append(Read(transaction: index, step: stepIndex))
           continue
         }
         if history.elements[element].writer != index {
-          readers[element].append(Read(transaction: index, step: place))
+          readers[element].append(Read(transaction: index, step: stepIndex))
         }
-        if !written.contains(step.key) { read[step.key, default: []].append(element) }
+        if !writtenKeys.contains(step.key) { readsBeforeWrite[step.key, default: []].append(element) }
       }
     }
   }
 
+  /// Reports a dirty update if the element that `writer` overwrote came from an aborted transaction.
   private mutating func findDirtyUpdate(of element: Int, by writer: Int) {
     let key = history.elements[element].key
-    let lost = history.elements[element].writer
-    guard history.isAborted(element), let lost, let new = history.lastWrite(of: writer, to: key) else {
+    let abortedWriter = history.elements[element].writer
+    guard history.isAborted(element), let abortedWriter,
+      let newElement = history.lastWrite(of: writer, to: key)
+    else {
       return
     }
     anomalies.add(
       FoundAnomaly(
-        anomaly: .dirtyUpdate, key: key, transactions: [lost, writer],
+        anomaly: .dirtyUpdate, key: key, transactions: [abortedWriter, writer],
         sentence:
-          "T2 replaced T1's \(history.named(element)) in \(history.keys[key]) with \(history.named(new)),"
-          + " though T1 failed."))
+          "T2 replaced T1's \(history.named(element)) in \(history.keys[key]) with "
+          + "\(history.named(newElement)), though T1 failed."))
   }
 
-  /// Finds values that replaced one another in a cycle.
+  /// Finds values that overwrote each other in a cycle.
   private mutating func findCyclicVersions(within bounds: Bounds) {
+    // Reuse the cycle search on a graph whose nodes are elements rather than transactions.
     var graph = DependencyGraph(transactions: history.elements.count)
     for (element, writers) in successors.enumerated() {
       for writer in writers {
@@ -88,22 +95,24 @@ struct RegisterVersions {
     }
     graph.seal()
     var search = CycleSearch(graph)
-    let circles = CyclePattern(shape: .writes, variant: [])
-    guard case .found(let hops) = search.shortest(circles, within: bounds) else { return }
+    let pattern = CyclePattern(shape: .writes, variant: [])
+    guard case .found(let hops) = search.shortest(pattern, within: bounds) else { return }
     let values = hops.map(\.from)
     let writers = values.compactMap { history.elements[$0].writer }
     guard let key = values.first.map({ history.elements[$0].key }), writers.count == values.count else {
       return
     }
-    let replaced = hops.indices.map { index in
-      let by = (index + 1) % hops.count + 1
-      return "T\(by) read \(history.named(hops[index].from)) and wrote \(history.named(hops[index].to))"
+    let clauses = hops.indices.map { index in
+      let writerNumber = (index + 1) % hops.count + 1
+      let oldValue = history.named(hops[index].from)
+      let newValue = history.named(hops[index].to)
+      return "T\(writerNumber) read \(oldValue) and wrote \(newValue)"
     }
     anomalies.add(
       FoundAnomaly(
         anomaly: .cyclicVersions, key: key, transactions: writers,
         sentence: "The values of \(history.keys[key]) overwrote each other in a cycle: "
-          + replaced.joined(separator: ", ") + ".",
+          + clauses.joined(separator: ", ") + ".",
         cycle: hops.indices.map { index in
           let from = writers[index]
           let to = writers[(index + 1) % writers.count]
@@ -117,6 +126,7 @@ struct RegisterVersions {
 // MARK: - Dependencies
 
 extension RegisterVersions {
+  /// Adds the wr and rw edges for every key.
   func link(in graph: inout DependencyGraph) {
     for (element, reads) in readers.enumerated() {
       let key = history.elements[element].key
@@ -133,67 +143,75 @@ extension RegisterVersions {
     }
   }
 
+  /// Adds an rw edge from each read to every other transaction in `tree`. `element` is -1 for reads of the
+  /// initial value.
   private func link(
-    _ reads: [Read], to row: Row, _ element: Int, _ key: Int, in graph: inout DependencyGraph
+    _ reads: [Read], to tree: Row, _ element: Int, _ key: Int, in graph: inout DependencyGraph
   ) {
     for read in reads {
-      // The members of a row are in ascending order.
-      let own = row.members.partitioningIndex { $0 >= read.transaction }
-      row.link(
-        read.transaction, 0..<row.members.count,
-        except: own < row.members.count && row.members[own] == read.transaction ? [own] : [], .rw,
+      // The members are sorted, so binary search finds the reader if it's one of them.
+      let index = tree.members.partitioningIndex { $0 >= read.transaction }
+      let isMember = index < tree.members.count && tree.members[index] == read.transaction
+      tree.link(
+        read.transaction, 0..<tree.members.count, except: isMember ? [index] : [], .rw,
         .init(key: key, element: element, step: read.step), in: &graph)
     }
   }
 
-  /// Adds the dependencies that only real time shows.
+  /// Adds the ww and rw edges that follow from real-time order.
   func linkInTime(in graph: inout DependencyGraph) {
-    var values = [[Seen]](repeating: [], count: history.keys.count)
+    var versionsByKey = [[Seen]](repeating: [], count: history.keys.count)
     for element in history.elements.indices {
-      if let seen = seen(element) { values[history.elements[element].key].append(seen) }
+      if let version = seen(element) { versionsByKey[history.elements[element].key].append(version) }
     }
-    for key in history.keys.indices where values[key].count > 1 {
-      link(values[key].sorted { ($0.lastBegin, $0.element) < ($1.lastBegin, $1.element) }, key, in: &graph)
+    for key in history.keys.indices where versionsByKey[key].count > 1 {
+      let versions = versionsByKey[key].sorted { ($0.lastBegin, $0.element) < ($1.lastBegin, $1.element) }
+      link(versions, key, in: &graph)
     }
   }
 
-  private func link(_ values: [Seen], _ key: Int, in graph: inout DependencyGraph) {
-    let row = Row(values.map(\.writer), in: &graph)
-    var placeOfWriter: [Int: Int] = [:]
-    for (place, seen) in values.enumerated() { placeOfWriter[seen.writer] = place }
-    for (place, seen) in values.enumerated() {
-      guard let end = seen.firstEnd else { continue }
-      let newer = values.partitioningIndex { $0.lastBegin > end }..<values.count
-      var label = DependencyGraph.Label(key: key, element: seen.element)
-      row.link(seen.writer, newer, except: [place], [.ww, .timed], label, in: &graph)
-      for read in readers[seen.element] {
+  /// Adds the real-time edges for one key. `versions` must be sorted by `latestInvocation`.
+  private func link(_ versions: [Seen], _ key: Int, in graph: inout DependencyGraph) {
+    let tree = Row(versions.map(\.writer), in: &graph)
+    var indexByWriter: [Int: Int] = [:]
+    for (index, version) in versions.enumerated() { indexByWriter[version.writer] = index }
+    for (index, version) in versions.enumerated() {
+      guard let completion = version.firstEnd else { continue }
+      let newerRange = versions.partitioningIndex { $0.lastBegin > completion }..<versions.count
+      var label = DependencyGraph.Label(key: key, element: version.element)
+      tree.link(version.writer, newerRange, except: [index], [.ww, .timed], label, in: &graph)
+      for read in readers[version.element] {
         label.step = read.step
-        let own = placeOfWriter[read.transaction].map { [min($0, place), max($0, place)] } ?? [place]
-        row.link(read.transaction, newer, except: own, [.rw, .timed], label, in: &graph)
+        let excludedIndices =
+          indexByWriter[read.transaction].map { [min($0, index), max($0, index)] } ?? [index]
+        tree.link(read.transaction, newerRange, except: excludedIndices, [.rw, .timed], label, in: &graph)
       }
     }
   }
 
-  /// The last value that a transaction wrote to a key. Among the transactions that wrote or read it,
-  /// `firstEnd` is the first end and `lastBegin` is the last beginning.
+  /// A committed transaction's final write to a key, with timing taken from its writer and all its readers.
   private struct Seen {
     var element: Int
     var writer: Int
+    /// The position of the earliest successful completion among those transactions, if any.
     var firstEnd: Int?
+    /// The position of the latest invocation among them.
     var lastBegin: Int
   }
 
+  /// Returns nil unless the element is a committed transaction's final write to its key.
   private func seen(_ element: Int) -> Seen? {
     guard let writer = history.committedWriter(element), history.elements[element].successor == nil else {
       return nil
     }
-    var seen = Seen(element: element, writer: writer, firstEnd: nil, lastBegin: history.call(writer).invoked)
+    var version = Seen(
+      element: element, writer: writer, firstEnd: nil, lastBegin: history.call(writer).invoked)
     for transaction in [writer] + readers[element].map(\.transaction) {
       let call = history.call(transaction)
-      seen.lastBegin = max(seen.lastBegin, call.invoked)
-      guard call.outcome == .ok, let end = call.returned else { continue }
-      seen.firstEnd = min(seen.firstEnd ?? end, end)
+      version.lastBegin = max(version.lastBegin, call.invoked)
+      guard call.outcome == .ok, let completion = call.returned else { continue }
+      version.firstEnd = min(version.firstEnd ?? completion, completion)
     }
-    return seen
+    return version
   }
 }

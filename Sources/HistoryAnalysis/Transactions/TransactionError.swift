@@ -1,31 +1,35 @@
 import Checkers
 import Engine
 
-/// Why a history cannot be checked as transactions, and the call that shows it.
+/// An error indicating that a call isn't a valid transaction, so its history can't be checked.
 package struct TransactionError: Error, Equatable, Sendable, CustomStringConvertible {
+  /// What's wrong with the call.
   package enum Problem: Equatable, Sendable {
     case notATransaction(function: String)
     case notAList(Value)
     case notAnOperation(Value, of: Transactions.Kind)
+    /// The completion's micro-operations don't match the invocation's.
     case notTheAnswer(Value, to: Value)
+    /// A read in a list-append history returned something other than a list.
     case notAReadList(Value)
     case nothingWritten(key: Value)
     case writtenTwice(Value, key: Value)
   }
-  /// An index of `History.calls`.
+
+  /// The call's index in `History.calls`.
   package var call: Int
-  /// The line of the call in its file.
+  /// The call's line number, if the history came from a file.
   package var line: Int?
   package var problem: Problem
 
   package var description: String {
-    let place = line.map { "line \($0): " } ?? ""
-    return place + problem.words
+    let location = line.map { "line \($0): " } ?? ""
+    return location + problem.words
   }
 }
 
 extension TransactionError.Problem {
-  /// The problem as text. Values are quoted, because they come from files.
+  /// The error message. Values are quoted because they come from untrusted files.
   var words: String {
     func quoted(_ value: Value) -> String { quotedForMessage(value.description) }
     return switch self {
@@ -41,9 +45,9 @@ extension TransactionError.Problem {
     case .notAnOperation(let value, .register):
       "\(quoted(value)) isn't a register operation; expected [w KEY VALUE] or [r KEY nil]; the model for "
         + "[append KEY VALUE] is list-append"
-    case .notTheAnswer(let answer, let asked):
-      "\(quoted(answer)) doesn't match the invocation \(quoted(asked)); expected the same operations, with "
-        + "the values read"
+    case .notTheAnswer(let completion, let invocation):
+      "\(quoted(completion)) doesn't match the invocation \(quoted(invocation)); "
+        + "expected the same operations, with the values read"
     case .notAReadList(let value):
       "\(quoted(value)) was read, expected a list of the appended values; the model for single values is "
         + "rw-register"

@@ -1,39 +1,45 @@
 import Checkers
 import Engine
 
-/// A history of transactions in which keys and values are numbers.
+/// A validated history of transactions, with keys and values interned as integer indices.
 struct TransactionHistory {
-  /// An operation of a transaction. `elements` has the value of a write, or the result of a read: the
-  /// elements of a list, or the value of a register. It is empty when a read found the initial value.
+  /// A micro-operation: a single read or write within a transaction.
   struct Step {
     var isWrite: Bool
     var key: Int
+    /// The element written, or the elements read: a list's contents or a register's value. Empty if the read
+    /// returned the initial value.
     var elements: [Int]
   }
 
+  /// Whether a transaction committed, as far as the history shows.
   enum Fate {
     case committed, aborted
-    /// The transaction may have committed or not, and no read saw its writes.
+    /// The client never learned the outcome, and no read saw the transaction's writes.
     case unknown
   }
 
+  /// A `txn` call, parsed into its steps.
   struct Transaction {
+    /// An index into `History.calls`.
     var call: Int
     var fate: Fate
     var steps: [Step] = []
   }
 
-  /// A value of a key. It is written at most once, so each read of it identifies the writer.
+  /// A value written to or read from a particular key. Each is written at most once, so reading it identifies
+  /// its writer.
   struct Element {
     var key: Int
     var value: Value
+    /// The transaction that wrote the element, or nil if no known transaction did.
     var writer: Int?
-    /// The next value that the same transaction wrote to the key.
+    /// The next element that the same transaction wrote to this key.
     var successor: Int?
   }
 
   let kind: Transactions.Kind
-  /// The history as it was read.
+  /// The original history.
   let base: History
   var keys: [Value] { keyNumbers.elements }
   private(set) var elements: [Element] = []
@@ -41,33 +47,34 @@ struct TransactionHistory {
   private var keyNumbers = Interner<Value>()
   private var names = Interner<Name>()
 
+  /// What uniquely identifies an element.
   private struct Name: Hashable {
     var key: Int
     var value: Value
   }
 
-  /// The value of a register before the first write.
+  /// A register's value before its first write.
   private let initial: Value
-  /// Whether a transaction may have written anything, because nobody knows what it was.
+  /// Whether some transaction's operations are unknown, so that it could have written anything.
   private(set) var isIncomplete = false
 
   init(_ history: History, as kind: Transactions.Kind, initial: Value = .none) throws(TransactionError) {
     self.kind = kind
     base = history
     self.initial = initial
-    // All writes are collected first, so that a read finds its writer anywhere in the history.
+    // Collect all the writes first, so that reads can find their writers anywhere in the history.
     for call in base.calls.indices {
       let steps = try writes(of: call)
-      let fate: Fate =
+      let status: Fate =
         switch base.calls[call].outcome {
         case .ok: .committed
         case .fail: .aborted
         case .unknown: .unknown
         }
-      transactions.append(Transaction(call: call, fate: fate, steps: steps))
+      transactions.append(Transaction(call: call, fate: status, steps: steps))
     }
     for call in base.calls.indices where base.calls[call].outcome == .ok { try addReads(of: call) }
-    // A transaction whose writes were read has committed, even if its client got no answer.
+    // If a transaction's writes were read, it must have committed, even if its client got no response.
     for index in transactions.indices where base.calls[transactions[index].call].outcome == .ok {
       for step in transactions[index].steps where !step.isWrite {
         for element in step.elements {
@@ -80,27 +87,33 @@ struct TransactionHistory {
 }
 
 extension TransactionHistory {
-  /// The writer of an element, if it has committed.
+  /// Returns the transaction that wrote the element, or nil unless that transaction committed.
   func committedWriter(_ element: Int) -> Int? {
-    elements[element].writer.flatMap { transactions[$0].fate == .committed ? $0 : nil }
+    guard let writer = elements[element].writer, transactions[writer].fate == .committed else { return nil }
+    return writer
   }
+
+  /// Whether the element was written by an aborted transaction.
   func isAborted(_ element: Int) -> Bool {
-    elements[element].writer.map { transactions[$0].fate == .aborted } ?? false
+    guard let writer = elements[element].writer else { return false }
+    return transactions[writer].fate == .aborted
   }
-  /// The transactions whose reads are known.
+
+  /// The transactions that completed successfully, which are the only ones whose read results are known.
   var answered: [Int] { transactions.indices.filter { call($0).outcome == .ok } }
 
   func call(_ transaction: Int) -> Call { base.calls[transactions[transaction].call] }
 
-  /// The last element that a transaction wrote to a key.
+  /// Returns the last element that the transaction wrote to the key, if any.
   func lastWrite(of transaction: Int, to key: Int) -> Int? {
     transactions[transaction].steps.last { $0.isWrite && $0.key == key }?.elements[0]
   }
 }
 
-// MARK: - Reading
+// MARK: - Parsing
 
 extension TransactionHistory {
+  /// A micro-operation whose key and value haven't been interned yet.
   private struct Operation {
     var isWrite: Bool
     var key: Value
@@ -115,7 +128,8 @@ extension TransactionHistory {
     guard case .list(let items) = list else { throw error(call, .notAList(list)) }
     var operations: [Operation] = []
     for item in items {
-      guard case .list(let parts) = item, case .text(let name)? = parts.first, 2...3 ~= parts.count else {
+      guard case .list(let parts) = item, case .text(let name)? = parts.first, (2...3).contains(parts.count)
+      else {
         throw error(call, .notAnOperation(item, of: kind))
       }
       let isWrite =
@@ -130,18 +144,19 @@ extension TransactionHistory {
     return operations
   }
 
+  /// Parses a call's invocation into steps and registers its writes. Reads are left empty for now.
   private mutating func writes(of call: Int) throws(TransactionError) -> [Step] {
-    let asked = base.calls[call]
-    guard asked.function == "txn" else {
-      throw error(call, .notATransaction(function: asked.function))
+    let invocation = base.calls[call]
+    guard invocation.function == "txn" else {
+      throw error(call, .notATransaction(function: invocation.function))
     }
-    if asked.hasUnknownArgument {
+    if invocation.hasUnknownArgument {
       isIncomplete = true
       return []
     }
     var steps: [Step] = []
-    var lastOfKey: [Int: Int] = [:]
-    for operation in try operations(asked.input, of: call) {
+    var lastWriteByKey: [Int: Int] = [:]
+    for operation in try operations(invocation.input, of: call) {
       let key = keyNumbers.number(of: operation.key)
       guard operation.isWrite else {
         steps.append(Step(isWrite: false, key: key, elements: []))
@@ -153,26 +168,29 @@ extension TransactionHistory {
         throw error(call, .writtenTwice(operation.value, key: operation.key))
       }
       elements[element].writer = call
-      if let last = lastOfKey.updateValue(element, forKey: key) { elements[last].successor = element }
+      if let previous = lastWriteByKey.updateValue(element, forKey: key) {
+        elements[previous].successor = element
+      }
       steps.append(Step(isWrite: true, key: key, elements: [element]))
     }
     return steps
   }
 
+  /// Fills in read results from a call's completion, after checking that it matches the invocation.
   private mutating func addReads(of call: Int) throws(TransactionError) {
-    let asked = base.calls[call].input
-    let answer = base.calls[call].output
-    let before = try operations(asked, of: call)
-    let after = try operations(answer, of: call)
-    guard before.count == after.count else { throw error(call, .notTheAnswer(answer, to: asked)) }
-    for (index, (question, operation)) in zip(before, after).enumerated() {
-      guard question.isWrite == operation.isWrite, question.key == operation.key,
-        !question.isWrite || question.value == operation.value
-      else { throw error(call, .notTheAnswer(answer, to: asked)) }
-      if operation.isWrite { continue }
+    let input = base.calls[call].input
+    let output = base.calls[call].output
+    let requests = try operations(input, of: call)
+    let responses = try operations(output, of: call)
+    guard requests.count == responses.count else { throw error(call, .notTheAnswer(output, to: input)) }
+    for (index, (request, response)) in zip(requests, responses).enumerated() {
+      guard request.isWrite == response.isWrite, request.key == response.key,
+        !request.isWrite || request.value == response.value
+      else { throw error(call, .notTheAnswer(output, to: input)) }
+      if response.isWrite { continue }
       let key = transactions[call].steps[index].key
       let values: [Value] =
-        switch (kind, operation.value) {
+        switch (kind, response.value) {
         case (_, .none): []
         case (.register, initial): []
         case (.listAppend, .list(let values)): values
@@ -183,9 +201,10 @@ extension TransactionHistory {
     }
   }
 
+  /// Returns the index of the element with this key and value, registering it if it's new.
   private mutating func number(of value: Value, _ key: Int) -> Int {
-    let number = names.number(of: Name(key: key, value: value))
-    if number == elements.count { elements.append(Element(key: key, value: value)) }
-    return number
+    let index = names.number(of: Name(key: key, value: value))
+    if index == elements.count { elements.append(Element(key: key, value: value)) }
+    return index
   }
 }

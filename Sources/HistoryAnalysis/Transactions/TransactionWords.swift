@@ -1,48 +1,52 @@
 import Checkers
 import Engine
 
-/// Keys, values and reads as text for people.
+/// Formats values and reads for use in explanations.
 extension TransactionHistory {
   func named(_ element: Int) -> String { elements[element].value.description }
 
-  /// A list as text, with at most its last six elements.
+  /// Formats a list, abbreviating it to its last six elements.
   func list(_ elements: [Int]) -> String {
-    let shown = elements.suffix(6).map(named)
-    return "[" + (elements.count > 6 ? ["..."] + shown : shown).joined(separator: " ") + "]"
+    let maxCount = 6
+    let names = elements.suffix(maxCount).map(named)
+    return "[" + (elements.count > maxCount ? ["..."] + names : names).joined(separator: " ") + "]"
   }
 
   func value(_ elements: [Int]) -> String { elements.first.map(named) ?? "nil" }
 
-  /// What an operation read, as text: `x as [1 2]`.
+  /// Formats a read's key and result, such as `x as [1 2]`.
   func seen(_ step: Step) -> String {
     "\(keys[step.key]) as \(kind == .register ? value(step.elements) : list(step.elements))"
   }
 }
 
-/// Explains anomalies in sentences that call the transactions T1, T2, ...
+/// Turns anomalies into readable findings, which call the transactions T1, T2 and so on.
 struct TransactionWords {
   let history: TransactionHistory
+  /// The inferred order of appends, or nil for a history of registers.
   let lists: ListVersions?
 
-  /// Makes the finding for an anomaly. It refers to calls by their index in the history.
-  func finding(_ found: FoundAnomaly, allowed: Bool) -> Finding {
+  /// Builds the finding for an anomaly, converting transaction indices to indices into `History.calls`.
+  func finding(_ instance: FoundAnomaly, allowed isAllowed: Bool) -> Finding {
     func name(_ transaction: Int) -> String {
-      found.transactions.lastIndex(of: transaction).map { "T\($0 + 1)" } ?? ""
+      instance.transactions.lastIndex(of: transaction).map { "T\($0 + 1)" } ?? ""
     }
-    let cycle = found.cycle.map { hop in
+    let cycle = instance.cycle.map { hop in
       let reason = reason(hop, name(hop.from), name(hop.to))
       return Dependency(
         from: history.transactions[hop.from].call, to: history.transactions[hop.to].call, kind(hop.kind),
         reason
       )
     }
-    let end = cycle.count == 2 ? "so each must come before the other." : "so none of them can come first."
-    let sentence =
-      found.sentence.isEmpty ? (cycle.map(\.reason) + [end]).joined(separator: "; ") : found.sentence
+    let conclusion =
+      cycle.count == 2 ? "so each must come before the other." : "so none of them can come first."
+    let explanation =
+      instance.sentence.isEmpty
+      ? (cycle.map(\.reason) + [conclusion]).joined(separator: "; ") : instance.sentence
     var finding = Finding(
-      found.anomaly.rawValue, key: found.key.map { history.keys[$0] },
-      calls: found.transactions.map { history.transactions[$0].call }, sentence, cycle: cycle)
-    finding.isAllowed = allowed
+      instance.anomaly.rawValue, key: instance.key.map { history.keys[$0] },
+      calls: instance.transactions.map { history.transactions[$0].call }, explanation, cycle: cycle)
+    finding.isAllowed = isAllowed
     return finding
   }
 
@@ -53,42 +57,45 @@ struct TransactionWords {
     return kind.contains(.process) ? .process : .realtime
   }
 
+  /// Explains a dependency. `from` and `to` are the names of its transactions, such as T1 and T2.
   private func reason(_ hop: CycleSearch.Hop, _ from: String, _ to: String) -> String {
     let process = history.base.processes[history.call(hop.from).process]
     if hop.kind == .process { return "\(process) issued \(from) before \(to)" }
     if hop.kind == .realtime { return "\(from) had ended before \(to) began" }
     let key = history.keys[hop.label.key].description
-    return lists.map { listReason(hop, from, to, key, $0) } ?? registerReason(hop, from, to, key)
+    guard let lists else { return registerReason(hop, from, to, key) }
+    return listReason(hop, from, to, key, lists)
   }
 
   private func listReason(
     _ hop: CycleSearch.Hop, _ from: String, _ to: String, _ key: String, _ lists: ListVersions
   ) -> String {
     let label = hop.label
-    let before = label.element < 0 ? "" : history.named(label.element)
+    let earlierValue = label.element < 0 ? "" : history.named(label.element)
     func read(by transaction: Int) -> [Int] { history.transactions[transaction].steps[label.step].elements }
     if hop.kind == .wr {
-      return "\(to) read \(key) as \(history.list(read(by: hop.to))), with \(from)'s \(before)"
+      return "\(to) read \(key) as \(history.list(read(by: hop.to))), with \(from)'s \(earlierValue)"
     }
-    let seen = hop.kind == .rw ? read(by: hop.from) : []
-    let append = lists.append(
-      by: hop.to, to: label.key, after: hop.kind == .ww ? label.element : nil, read: seen)
-    let after = append.map(history.named) ?? ""
-    if hop.kind == .ww { return "\(to) appended \(after) to \(key) after \(from)'s \(before)" }
-    if seen.isEmpty { return "\(from) read \(key) as [], before \(to) appended \(after)" }
-    return "\(from) read \(key) as \(history.list(seen)), before \(to)'s append of \(after)"
+    let readElements = hop.kind == .rw ? read(by: hop.from) : []
+    let appendedElement = lists.append(
+      by: hop.to, to: label.key, after: hop.kind == .ww ? label.element : nil, read: readElements)
+    let laterValue = appendedElement.map(history.named) ?? ""
+    if hop.kind == .ww { return "\(to) appended \(laterValue) to \(key) after \(from)'s \(earlierValue)" }
+    if readElements.isEmpty { return "\(from) read \(key) as [], before \(to) appended \(laterValue)" }
+    return "\(from) read \(key) as \(history.list(readElements)), before \(to)'s append of \(laterValue)"
   }
 
   private func registerReason(_ hop: CycleSearch.Hop, _ from: String, _ to: String, _ key: String) -> String {
-    let before = hop.label.element < 0 ? "nil" : history.named(hop.label.element)
-    if hop.kind == .wr { return "\(to) read \(key) as \(before), which \(from) wrote" }
-    let after = history.lastWrite(of: hop.to, to: hop.label.key).map(history.named) ?? ""
+    let earlierValue = hop.label.element < 0 ? "nil" : history.named(hop.label.element)
+    if hop.kind == .wr { return "\(to) read \(key) as \(earlierValue), which \(from) wrote" }
+    let laterValue = history.lastWrite(of: hop.to, to: hop.label.key).map(history.named) ?? ""
     if hop.kind.contains(.timed) {
-      let old =
-        hop.kind.contains(.rw) ? "\(from) read \(key) as \(before)" : "\(from) wrote \(before) to \(key)"
-      return "\(old), which was observed before \(to)'s \(after) was invoked or observed"
+      let earlierAccess =
+        hop.kind.contains(.rw)
+        ? "\(from) read \(key) as \(earlierValue)" : "\(from) wrote \(earlierValue) to \(key)"
+      return "\(earlierAccess), which was observed before \(to)'s \(laterValue) was invoked or observed"
     }
-    if hop.label.element < 0 { return "\(from) read \(key) as nil, before \(to) wrote \(after)" }
-    return "\(from) read \(key) as \(before), which \(to) overwrote with \(after)"
+    if hop.label.element < 0 { return "\(from) read \(key) as nil, before \(to) wrote \(laterValue)" }
+    return "\(from) read \(key) as \(earlierValue), which \(to) overwrote with \(laterValue)"
   }
 }

@@ -1,89 +1,106 @@
 import Checkers
 import Engine
 
-/// Checks histories of transactions by searching for cycles of dependencies.
+/// Checks transaction isolation by searching a history for dependency cycles.
 ///
-/// Every call must be a `txn`. Its input is a list of operations: `[append KEY VALUE]` or `[w KEY VALUE]`,
-/// and `[r KEY nil]`. The output of an `ok` call is the same list with the values that were read. Every key
-/// begins as nil or as the empty list, and a value may be written to a key only once.
+/// Every call must be a `txn` whose input is a list of micro-operations: `[r KEY nil]`, and either
+/// `[append KEY VALUE]` or `[w KEY VALUE]`. A successful call's output is the same list with the read values
+/// filled in. Keys start out as nil or as an empty list, and a value may be written to a given key only once.
 ///
-/// Source: Adya, Weak Consistency, PhD thesis, MIT 1999, chapters 3 and 4; Kingsbury & Alvaro, Elle:
+/// Sources: Adya, Weak Consistency, PhD thesis, MIT 1999, chapters 3 and 4; Kingsbury & Alvaro, Elle:
 /// Inferring Isolation Anomalies from Experimental Observations, VLDB 2020.
 package enum Transactions {
+  /// The data type that the transactions operate on, named after the corresponding Elle workload.
   package enum Kind: String, CaseIterable, Sendable {
     case listAppend = "list-append"
     case register = "rw-register"
   }
 
-  /// Finds the anomalies that an isolation level forbids, and those that it allows. The report has one
-  /// example of each: the shortest cycle, or the first case found if the anomaly is no cycle. It has a
-  /// variant for processes or real time only if the plain anomaly does not occur.
+  /// Finds the anomalies in a history, and marks whether the isolation level allows each one.
   ///
-  /// - Parameter initial: the value of a register before the first write. A list is empty at first.
-  /// - Throws: `TransactionError` when a call is no transaction of this kind.
+  /// The report has one example per anomaly: the shortest cycle or, for anomalies that aren't cycles, the
+  /// first instance found. A process or real-time variant is reported only if the base anomaly doesn't occur.
+  ///
+  /// - Parameter initial: A register's value before its first write. Lists always start out empty.
+  /// - Throws: `TransactionError` if a call isn't a valid transaction of this kind.
   package static func check(
     _ history: History, as kind: Kind, proscribing level: IsolationLevel = .strictSerializable,
     initial: Value = .none, within bounds: Bounds = Bounds()
   ) throws(TransactionError) -> Report {
-    let numbered = try TransactionHistory(history, as: kind, initial: initial)
-    var graph = DependencyGraph(transactions: numbered.transactions.count)
+    let indexedHistory = try TransactionHistory(history, as: kind, initial: initial)
+    var graph = DependencyGraph(transactions: indexedHistory.transactions.count)
     var lists: ListVersions?
     var anomalies = FoundAnomalies()
-    for found in Reads(numbered).anomalies.all { anomalies.add(found) }
+    for instance in Reads(indexedHistory).anomalies.all { anomalies.add(instance) }
     switch kind {
     case .listAppend:
-      let versions = ListVersions(numbered)
+      let versions = ListVersions(indexedHistory)
       versions.link(in: &graph)
-      for found in versions.anomalies.all { anomalies.add(found) }
+      for instance in versions.anomalies.all { anomalies.add(instance) }
       lists = versions
     case .register:
-      let versions = RegisterVersions(numbered, within: bounds)
+      let versions = RegisterVersions(indexedHistory, within: bounds)
       versions.link(in: &graph)
-      for found in versions.anomalies.all { anomalies.add(found) }
+      for instance in versions.anomalies.all { anomalies.add(instance) }
       versions.linkInTime(in: &graph)
     }
-    let isEmpty = !graph.hasData && !history.calls.isEmpty
-    graph.linkCalls(of: numbered)
+    let lacksDependencies = !graph.hasData && !history.calls.isEmpty
+    graph.linkCalls(of: indexedHistory)
     graph.seal()
-    let isOver = addCycles(&anomalies, graph, kind, level, bounds)
+    let didTimeOut = addCycles(&anomalies, graph, kind, level, bounds)
+    let obstacle: Obstacle? =
+      if didTimeOut {
+        .timeIsOver
+      } else if lacksDependencies {
+        .nothingDepends
+      } else {
+        nil
+      }
     return report(
-      anomalies.all, level, TransactionWords(history: numbered, lists: lists),
-      obstacle: isOver ? .timeIsOver : isEmpty ? .nothingDepends : nil)
+      anomalies.all, level, TransactionWords(history: indexedHistory, lists: lists), obstacle: obstacle)
   }
 
+  /// Why a check that found no violations is inconclusive.
   private enum Obstacle: String {
     case timeIsOver = "The search for cycles timed out."
     case nothingDepends = "No transaction depends on another, so there's nothing to check."
   }
 
+  /// Builds a report that lists violations before allowed anomalies, each in order of severity.
   private static func report(
-    _ all: [FoundAnomaly], _ level: IsolationLevel, _ words: TransactionWords, obstacle: Obstacle?
+    _ instances: [FoundAnomaly], _ level: IsolationLevel, _ explainer: TransactionWords,
+    obstacle: Obstacle?
   ) -> Report {
-    let severity = Anomaly.allCases
-    var wrong: [Finding] = []
-    var allowed: [Finding] = []
-    for anomaly in severity {
-      for found in all where found.anomaly == anomaly {
-        let isWrong = level.proscribes(anomaly) || found.implied.map(level.proscribes) ?? false
-        let finding = words.finding(found, allowed: !isWrong)
-        if isWrong { wrong.append(finding) } else { allowed.append(finding) }
+    var violations: [Finding] = []
+    var allowedFindings: [Finding] = []
+    for anomaly in Anomaly.allCases {
+      for instance in instances where instance.anomaly == anomaly {
+        let impliesViolation = instance.implied.map(level.proscribes) ?? false
+        if level.proscribes(anomaly) || impliesViolation {
+          violations.append(explainer.finding(instance, allowed: false))
+        } else {
+          allowedFindings.append(explainer.finding(instance, allowed: true))
+        }
       }
     }
-    let verdict: Verdict = !wrong.isEmpty ? .notOk : obstacle != nil ? .unknown : .ok
-    return Report(verdict, wrong + allowed, obstacle: verdict == .unknown ? obstacle?.rawValue : nil)
+    if !violations.isEmpty { return Report(.notOk, violations + allowedFindings) }
+    return Report(obstacle == nil ? .ok : .unknown, allowedFindings, obstacle: obstacle?.rawValue)
   }
 
-  /// Searches for the anomalies that are cycles. Returns whether the time limit passed before the search for
-  /// the forbidden ones was complete.
+  /// Searches for every anomaly that takes the form of a cycle.
+  ///
+  /// - Returns: Whether time ran out before all the forbidden anomalies had been checked.
   private static func addCycles(
     _ anomalies: inout FoundAnomalies, _ graph: DependencyGraph, _ kind: Kind, _ level: IsolationLevel,
     _ bounds: Bounds
   ) -> Bool {
     var search = CycleSearch(graph)
-    // The forbidden anomalies come first, because the time may not be enough for the others.
-    for isProscribed in [true, false] {
-      for anomaly in Anomaly.allCases where level.proscribes(anomaly) == isProscribed {
-        guard let (pattern, plainer) = anomaly.cycle(in: kind), !plainer.contains(where: anomalies.has) else {
+    // Look for forbidden anomalies first, in case time runs out.
+    for isForbidden in [true, false] {
+      for anomaly in Anomaly.allCases where level.proscribes(anomaly) == isForbidden {
+        guard let (pattern, subsumingAnomalies) = anomaly.cycle(in: kind),
+          !subsumingAnomalies.contains(where: anomalies.has)
+        else {
           continue
         }
         let hops: [CycleSearch.Hop]
@@ -91,7 +108,7 @@ package enum Transactions {
         case .found(let cycle): hops = cycle
         case .none: continue
         case .outOfTime(let cycle?): hops = cycle
-        case .outOfTime(nil): return isProscribed
+        case .outOfTime(nil): return isForbidden
         }
         anomalies.add(FoundAnomaly(anomaly: anomaly, transactions: hops.map(\.from), cycle: hops))
       }
@@ -101,9 +118,10 @@ package enum Transactions {
 }
 
 extension Anomaly {
-  /// The pattern of the anomaly, and the anomalies that make it redundant; nil when the anomaly is no cycle.
-  fileprivate func cycle(in kind: Transactions.Kind) -> (CyclePattern, plainer: [Anomaly])? {
-    let time: DependencyGraph.Kind = kind == .register ? [.realtime, .timed] : .realtime
+  /// Returns the anomaly's cycle pattern, and the anomalies that make it redundant to report. Returns nil if
+  /// the anomaly isn't a cycle.
+  fileprivate func cycle(in kind: Transactions.Kind) -> (CyclePattern, subsumingAnomalies: [Anomaly])? {
+    let realTime: DependencyGraph.Kind = kind == .register ? [.realtime, .timed] : .realtime
     return switch self {
     case .g0: (CyclePattern(shape: .writes, variant: []), [])
     case .g1c: (CyclePattern(shape: .information, variant: []), [])
@@ -115,34 +133,36 @@ extension Anomaly {
     case .gSingleProcess: (CyclePattern(shape: .single, variant: .process), [.gSingle])
     case .gNonadjacentProcess: (CyclePattern(shape: .nonadjacent, variant: .process), [.gNonadjacent])
     case .g2ItemProcess: (CyclePattern(shape: .adjacent, variant: .process), [.g2Item])
-    case .g0Realtime: (CyclePattern(shape: .writes, variant: time), [.g0, .g0Process])
-    case .g1cRealtime: (CyclePattern(shape: .information, variant: time), [.g1c, .g1cProcess])
-    case .gSingleRealtime: (CyclePattern(shape: .single, variant: time), [.gSingle, .gSingleProcess])
+    case .g0Realtime: (CyclePattern(shape: .writes, variant: realTime), [.g0, .g0Process])
+    case .g1cRealtime: (CyclePattern(shape: .information, variant: realTime), [.g1c, .g1cProcess])
+    case .gSingleRealtime: (CyclePattern(shape: .single, variant: realTime), [.gSingle, .gSingleProcess])
     case .gNonadjacentRealtime:
-      (CyclePattern(shape: .nonadjacent, variant: time), [.gNonadjacent, .gNonadjacentProcess])
-    case .g2ItemRealtime: (CyclePattern(shape: .adjacent, variant: time), [.g2Item, .g2ItemProcess])
+      (CyclePattern(shape: .nonadjacent, variant: realTime), [.gNonadjacent, .gNonadjacentProcess])
+    case .g2ItemRealtime: (CyclePattern(shape: .adjacent, variant: realTime), [.g2Item, .g2ItemProcess])
     default: nil
     }
   }
 }
 
 extension DependencyGraph {
-  /// Links each transaction to those that began after it had ended, in real time and within its process. A
-  /// transaction without an answer may have taken effect later, so it precedes nothing.
+  /// Adds the real-time and process edges, from each transaction to those invoked after it completed. A
+  /// transaction without a response could take effect at any later time, so it gets no such outgoing edges.
   fileprivate mutating func linkCalls(of history: TransactionHistory) {
-    let committed = history.transactions.indices.filter { history.transactions[$0].fate == .committed }
+    let committedTransactions = history.transactions.indices.filter {
+      history.transactions[$0].fate == .committed
+    }
     func link(_ members: [Int], _ kind: Kind) {
-      let sorted = members.sorted { (history.call($0).invoked, $0) < (history.call($1).invoked, $1) }
-      let row = Row(sorted, in: &self)
-      for member in sorted where history.call(member).outcome == .ok {
-        guard let end = history.call(member).returned else { continue }
-        let first = sorted.partitioningIndex { history.call($0).invoked > end }
-        row.link(member, first..<sorted.count, kind, Label(), in: &self)
+      let sortedMembers = members.sorted { (history.call($0).invoked, $0) < (history.call($1).invoked, $1) }
+      let tree = Row(sortedMembers, in: &self)
+      for member in sortedMembers where history.call(member).outcome == .ok {
+        guard let completion = history.call(member).returned else { continue }
+        let firstLater = sortedMembers.partitioningIndex { history.call($0).invoked > completion }
+        tree.link(member, firstLater..<sortedMembers.count, kind, Label(), in: &self)
       }
     }
-    link(committed, .realtime)
-    var byProcess = [[Int]](repeating: [], count: history.base.processes.count)
-    for member in committed { byProcess[history.call(member).process].append(member) }
-    for members in byProcess { link(members, .process) }
+    link(committedTransactions, .realtime)
+    var transactionsByProcess = [[Int]](repeating: [], count: history.base.processes.count)
+    for member in committedTransactions { transactionsByProcess[history.call(member).process].append(member) }
+    for members in transactionsByProcess { link(members, .process) }
   }
 }
