@@ -1,37 +1,40 @@
 import Engine
 
-/// A condition after name resolution and type checking. It can be evaluated in every world of its system.
+/// A condition that has passed name resolution and type checking. It can be evaluated in any run of its
+/// system.
 package struct CheckedCondition: Hashable, Sendable {
-  /// The condition as text, in the printer's canonical form.
+  /// The source text, in canonical form.
   package let text: String
   package let place: SourceLocation
   package let type: ValueType
   let root: Term
-  /// The parts whose value depends on earlier events. Inner parts come before outer ones, because an outer
-  /// part reads the state of its inner parts.
+  /// The terms whose values depend on earlier events. Inner terms come first, because outer ones read their
+  /// state.
   let traced: [Traced]
   /// The names of the tables that it reads.
   package let tables: [String]
-  /// The columns that it reads, for each of `tables`.
+  /// The columns that it reads from each table, parallel to `tables`.
   let columns: [Columns]
   /// The names of the runs that it reads with `in_run`.
   package let runs: [String]
-  /// Whether it reads other runs, either with `in_run` or through the table `runs`.
+  /// Whether it reads other runs, through either `in_run` or the `runs` table.
   package let asksRuns: Bool
-  /// Whether it compares all events with each other, which takes the square of their number.
+  /// Whether it ranges over pairs of events, which takes quadratic time.
   package let comparesEvents: Bool
+
   /// Whether its evaluator must observe the world after every event.
   package var needsTrace: Bool { !traced.isEmpty }
-  /// Whether it reads what the learner did. Such a value can change without an event of the run.
+
+  /// Whether it reads `LearnerState`. If so, its value can change even when no event occurs.
   package let readsEvidence: Bool
 }
 
-/// A resolved expression.
+/// An expression with its names resolved, ready to evaluate.
 indirect enum Term: Hashable, Sendable {
   case constant(Value)
-  /// A field of the row at `level` of the stack of rows.
+  /// A field of the row at `level` in the stack of bound rows.
   case field(level: Int, index: Int)
-  /// A field of the node that the first term names. `name` is the index of the column of names.
+  /// A field of the node that the term evaluates to. `name` is the index of the column that holds node names.
   case nodeField(Term, table: Int, name: Int, field: Int)
   /// A field of the link from the first node to the second.
   case linkField(Term, Term, table: Int, field: Int)
@@ -43,7 +46,7 @@ indirect enum Term: Hashable, Sendable {
   case either([Term]), all([Term]), not(Term), negative(Term), magnitude(Term)
   case isNil(Term)
   case binary(Operator, Term, Term)
-  /// The causal order of two vector clock stamps.
+  /// Causal comparisons of two vector timestamps.
   case happenedBefore(Term, Term), concurrent(Term, Term)
   case query(Quantifier, Rows)
   /// `zero` is the result of a sum over no rows.
@@ -51,34 +54,35 @@ indirect enum Term: Hashable, Sendable {
   /// Queries over the bookmarked runs. The inner conditions are evaluated in each run.
   case queryRuns(Quantifier, filter: CheckedCondition?)
   case aggregateRuns(Aggregate, CheckedCondition, filter: CheckedCondition?, zero: Value)
-  /// The value of a traced part, by its index in `CheckedCondition.traced`.
+  /// The value of a temporal term, by its index in `CheckedCondition.temporalTerms`.
   case traced(Int)
   case inRun(String, CheckedCondition)
 }
 
-/// The rows that a query ranges over.
+/// The rows that a query ranges over; the resolved form of `QuerySource`.
 struct Rows: Hashable, Sendable {
-  /// The index in `CheckedCondition.tables`.
+  /// An index into `CheckedCondition.tables`.
   let table: Int
   let isPair: Bool
-  /// The level of the first bound row in the stack of rows. A pair takes two levels.
+  /// The stack level of the first bound row. A pair takes two levels.
   let level: Int
   let filter: Term?
-  /// The index of the field that is `pending` in rows of unfinished operations; nil if the table has none.
+  /// The index of the column that marks unfinished operations as `pending`, if the table has one.
   let status: Int?
 }
 
-/// A part of a condition whose value depends on earlier events, so it is updated after every event.
+/// A term whose value depends on earlier events, so it has to be updated after every event.
 struct Traced: Hashable, Sendable {
   enum Kind: Hashable, Sendable {
     case ever, always, never, first, held(Duration), before(Term)
-    /// The value of the inner condition at that time of the run.
+    /// The value that the inner condition had at the given simulated time.
     case at(Duration)
-    /// A query over the table of events. The table only grows, so an update examines only the new rows.
+    /// A query over the `events` table. That table is append-only, so each update examines only the new rows.
     case events(Quantifier, Rows)
     /// Whether the operations on the key are linearizable so far.
     case linearizable(key: String)
   }
+
   let kind: Kind
   let inner: Term
 }

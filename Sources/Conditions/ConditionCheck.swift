@@ -1,8 +1,11 @@
 import Engine
 
-/// Resolves the names of a condition and checks its types against the schema of the lesson's system.
+/// Type-checks conditions against the schema of a lesson's system.
 package enum ConditionCheck {
-  /// - Parameter expected: The type that the value must have. nil allows every type.
+  /// Resolves the names in an expression and checks its types.
+  ///
+  /// - Parameter expected: The required type, or nil to accept any.
+  /// - Throws: The first name or type error.
   package static func check(
     _ expression: Expression, as expected: ValueType? = .bool, in scope: ConditionScope
   ) throws(Diagnostic) -> CheckedCondition {
@@ -10,7 +13,7 @@ package enum ConditionCheck {
     return try checker.whole(expression, as: expected)
   }
 
-  /// Checks a column of the table of runs. Its value may have any type, but it cannot read other runs.
+  /// Checks a column of the runs table. A column can have any type, but can't query other runs.
   package static func column(_ expression: Expression, in scope: ConditionScope) throws(Diagnostic)
     -> CheckedCondition
   {
@@ -25,27 +28,32 @@ package enum ConditionCheck {
 package struct Typed {
   var term: Term
   var type: ValueType
+
   init(_ term: Term, _ type: ValueType) {
     self.term = term
     self.type = type
   }
 }
 
+/// The type checker for one condition. It also collects the tables, columns and runs that the condition
+/// reads.
 package struct ConditionChecker {
-  /// The rows that one enclosing query binds.
+  /// The table and row variables that an enclosing query binds.
   struct Frame {
     let names: [String]
     let table: TableSchema
     let level: Int
     var isPair: Bool { names.count == 2 }
   }
+
   let scope: ConditionScope
-  /// Whether this is inside `in_run` or a query over `runs`, where nothing is known about the learner.
+  /// Whether the checker is inside `in_run` or a query over `runs`, where the learner's state is unavailable.
   var isInRun = false
-  /// Whether the checker is inside a column of the table of runs, which cannot read other runs.
+  /// Whether the checker is inside a column of the runs table, which can't query other runs.
   var isColumn = false
-  /// The innermost enclosing operator over earlier events, such as `ever`.
+  /// The name of the innermost enclosing temporal operator, such as `ever`.
   var tracing: String?
+  /// The enclosing queries, outermost first.
   var frames: [Frame] = []
   var traced: [Traced] = []
   var tables: [String] = []
@@ -57,6 +65,7 @@ package struct ConditionChecker {
 
   package init(_ scope: ConditionScope) { self.scope = scope }
 
+  /// Checks a top-level expression and combines it with everything collected along the way.
   mutating func whole(
     _ expression: Expression, as expected: ValueType?
   ) throws(Diagnostic) -> CheckedCondition {
@@ -70,52 +79,52 @@ package struct ConditionChecker {
       readsEvidence: readsEvidence)
   }
 
-  func error(_ place: SourceLocation, _ message: String) -> Diagnostic {
-    Diagnostic(line: place.line, column: place.column, message)
+  func error(_ location: SourceLocation, _ message: String) -> Diagnostic {
+    Diagnostic(line: location.line, column: location.column, message)
   }
 
   mutating func check(
     _ expression: Expression, expecting expected: ValueType? = nil
   ) throws(Diagnostic) -> Typed {
-    let place = expression.place
+    let location = expression.place
     switch expression.form {
-    case .literal(let value): return try literal(value, expecting: expected, at: place)
+    case .literal(let value): return try literal(value, expecting: expected, at: location)
     case .list(let items): return try list(items, expecting: expected)
-    case .name(let name, nil): return try bare(name, at: place, expecting: expected)
-    case .name(let name, let arguments?): return try call(name, arguments, at: place)
+    case .name(let name, nil): return try bare(name, at: location, expecting: expected)
+    case .name(let name, let arguments?): return try call(name, arguments, at: location)
     case .member(let base, let name, let arguments):
-      return try member(base, name, arguments, at: place)
+      return try member(base, name, arguments, at: location)
     case .either(let items): return Typed(.either(try conditions(items)), .bool)
     case .all(let items): return Typed(.all(try conditions(items)), .bool)
     case .not(let inner): return Typed(.not(try condition(inner)), .bool)
     case .negative(let inner):
       let value = try check(inner)
       guard value.type.isOrdered else {
-        throw error(place, "\"-\" must be followed by a number, found \(value.type.described)")
+        throw error(location, "\"-\" must be followed by a number, found \(value.type.described)")
       }
       return Typed(.negative(value.term), value.type)
-    case .binary(let symbol, let left, let right):
-      return symbol.isComparison
-        ? try comparison(symbol, left, right, at: place) : try arithmetic(symbol, left, right, at: place)
-    case .query(let quantifier, let over): return try query(quantifier, over)
-    case .aggregate(let aggregate, let value, let over):
-      return try self.aggregate(aggregate, value, over, at: place)
-    case .trace(let word, let inner): return try trace(word, inner, at: place)
+    case .binary(let op, let left, let right):
+      return op.isComparison
+        ? try comparison(op, left, right, at: location) : try arithmetic(op, left, right, at: location)
+    case .query(let quantifier, let source): return try query(quantifier, source)
+    case .aggregate(let aggregate, let value, let source):
+      return try self.aggregate(aggregate, value, source, at: location)
+    case .trace(let op, let inner): return try trace(op, inner, at: location)
     case .held(let inner, let span):
-      guard case .time(let duration) = span else { throw error(place, "\"held\" needs a time such as 2s") }
-      return try follow("held", inner, at: place) { .held(duration) }
+      guard case .time(let duration) = span else { throw error(location, "\"held\" needs a time such as 2s") }
+      return try follow("held", inner, at: location) { .held(duration) }
     case .before(let first, let second):
-      let other = try self.inner(of: "before", second, at: place)
-      return try follow("before", first, at: place) { .before(other) }
+      let other = try self.inner(of: "before", second, at: location)
+      return try follow("before", first, at: location) { .before(other) }
     case .at(let time, let inner):
-      guard case .time(let instant) = time else { throw error(place, "\"at\" needs a time such as 4s") }
-      return try follow("at", inner, at: place) { .at(instant) }
-    case .inRun(let run, let inner): return try inRun(run, inner, at: place)
+      guard case .time(let instant) = time else { throw error(location, "\"at\" needs a time such as 4s") }
+      return try follow("at", inner, at: location) { .at(instant) }
+    case .inRun(let run, let inner): return try inRun(run, inner, at: location)
     }
   }
 
   private func literal(
-    _ value: Value, expecting expected: ValueType?, at place: SourceLocation
+    _ value: Value, expecting expected: ValueType?, at location: SourceLocation
   ) throws(Diagnostic) -> Typed {
     switch value {
     case .bool: return Typed(.constant(value), .bool)
@@ -125,29 +134,32 @@ package struct ConditionChecker {
     case .percent: return Typed(.constant(value), .percent)
     case .text(let text):
       if case .symbol(let words) = expected, !words.contains(text) {
-        throw unknownWord(text, words, at: place)
+        throw unknownWord(text, words, at: location)
       }
-      // Tables write the name of a message in one canonical form, so the literal is converted to that form.
-      let names = CommandText(roster: scope.roster)
-      let message = try? names.parseMessage(text)
-      return Typed(.constant(message.map { .text(names.print($0)) } ?? value), .text)
+      // Tables store message names in canonical form, so normalize the literal to match.
+      let commandText = CommandText(roster: scope.roster)
+      guard let message = try? commandText.parseMessage(text) else { return Typed(.constant(value), .text) }
+      return Typed(.constant(.text(commandText.print(message))), .text)
     default: return Typed(.constant(.none), .any)
     }
   }
 
-  func unknownWord(_ word: String, _ words: [String], at place: SourceLocation) -> Diagnostic {
+  func unknownWord(_ word: String, _ words: [String], at location: SourceLocation) -> Diagnostic {
     let list = words.joined(separator: ", ")
-    return error(place, "\(quotedForMessage(word)) is not one of: \(list)\(didYouMean(word, among: words))")
+    return error(
+      location, "\(quotedForMessage(word)) is not one of: \(list)\(didYouMean(word, among: words))")
   }
 
-  private mutating func list(_ items: [Expression], expecting: ValueType?) throws(Diagnostic) -> Typed {
-    var wanted: ValueType?
-    if case .list(let item) = expecting { wanted = item }
-    if expecting == .clock { wanted = .int }
+  private mutating func list(_ items: [Expression], expecting expected: ValueType?) throws(Diagnostic)
+    -> Typed
+  {
+    var elementType: ValueType?
+    if case .list(let item) = expected { elementType = item }
+    if expected == .clock { elementType = .int }
     var terms: [Term] = []
     var type = ValueType.any
     for item in items {
-      let value = try check(item, expecting: wanted)
+      let value = try check(item, expecting: elementType)
       if type == .any {
         type = value.type
       } else if !value.type.isComparable(to: type) {
@@ -162,9 +174,9 @@ package struct ConditionChecker {
   }
 
   private mutating func conditions(_ items: [Expression]) throws(Diagnostic) -> [Term] {
-    var out: [Term] = []
-    for item in items { out.append(try condition(item)) }
-    return out
+    var terms: [Term] = []
+    for item in items { terms.append(try condition(item)) }
+    return terms
   }
 
   mutating func condition(_ expression: Expression) throws(Diagnostic) -> Term {
@@ -175,30 +187,32 @@ package struct ConditionChecker {
     return value.term
   }
 
-  // MARK: comparisons and arithmetic
+  // MARK: Comparisons and arithmetic
 
   private mutating func comparison(
-    _ symbol: Operator, _ left: Expression, _ right: Expression, at place: SourceLocation
+    _ op: Operator, _ left: Expression, _ right: Expression, at location: SourceLocation
   ) throws(Diagnostic) -> Typed {
-    if symbol == .isIn { return try membership(item: left, list: right, symbol, at: place) }
-    if symbol == .contains { return try membership(item: right, list: left, symbol, at: place) }
+    if op == .isIn { return try membership(item: left, list: right, op, at: location) }
+    if op == .contains { return try membership(item: right, list: left, op, at: location) }
     let (a, b) = try pair(left, right)
     guard a.type.isComparable(to: b.type) else {
       let types = "\(a.type.described) and \(b.type.described)"
-      throw error(place, "\"\(symbol.rawValue)\" cannot compare \(types)")
+      throw error(location, "\"\(op.rawValue)\" cannot compare \(types)")
     }
-    let isEquality = symbol == .equal || symbol == .notEqual
+    let isEquality = op == .equal || op == .notEqual
     guard isEquality || (a.type.isOrdered && b.type.isOrdered) else {
       let type = a.type.isOrdered ? b.type : a.type
-      throw error(place, "\"\(symbol.rawValue)\" can't be applied to \(type.described)")
+      throw error(location, "\"\(op.rawValue)\" can't be applied to \(type.described)")
     }
-    for (one, other) in [(a, b), (b, a)] where isEquality && one.term == .constant(.none) {
-      return Typed(symbol == .equal ? .isNil(other.term) : .not(.isNil(other.term)), .bool)
+    if isEquality, a.term == .constant(.none) || b.term == .constant(.none) {
+      let other = a.term == .constant(.none) ? b : a
+      return Typed(op == .equal ? .isNil(other.term) : .not(.isNil(other.term)), .bool)
     }
-    return Typed(.binary(symbol, a.term, b.term), .bool)
+    return Typed(.binary(op, a.term, b.term), .bool)
   }
 
-  /// Checks the side with a known type first, because the other side may be a word of that type.
+  /// Checks both operands, starting with the one whose type is known, because the other may be a symbol of
+  /// that type.
   private mutating func pair(_ left: Expression, _ right: Expression) throws(Diagnostic) -> (Typed, Typed) {
     if !standsAlone(left), standsAlone(right) {
       let b = try check(right)
@@ -208,7 +222,8 @@ package struct ConditionChecker {
     return (a, try check(right, expecting: a.type))
   }
 
-  /// Whether the type is known without context. It is not for a list, a text, or a word that names nothing.
+  /// Whether the type can be inferred without context. Lists, strings and unresolved names need an expected
+  /// type.
   private func standsAlone(_ expression: Expression) -> Bool {
     switch expression.form {
     case .name(let name, nil): !candidates(name).isEmpty
@@ -218,44 +233,46 @@ package struct ConditionChecker {
   }
 
   private mutating func membership(
-    item: Expression, list: Expression, _ symbol: Operator, at place: SourceLocation
+    item: Expression, list: Expression, _ op: Operator, at location: SourceLocation
   ) throws(Diagnostic) -> Typed {
-    let a: Typed
-    let b: Typed
+    let element: Typed
+    let collection: Typed
     if case .list = list.form {
-      a = try check(item)
-      b = try check(list, expecting: .list(a.type))
+      element = try check(item)
+      collection = try check(list, expecting: .list(element.type))
     } else {
-      b = try check(list)
-      if case .list(let type) = b.type {
-        a = try check(item, expecting: type)
+      collection = try check(list)
+      if case .list(let type) = collection.type {
+        element = try check(item, expecting: type)
       } else {
-        a = try check(item, expecting: b.type == .clock ? .int : b.type)
+        element = try check(item, expecting: collection.type == .clock ? .int : collection.type)
       }
     }
-    let fits: Bool
-    switch b.type {
-    case .list(let type): fits = a.type.isComparable(to: type)
-    case .clock: fits = a.type.isComparable(to: .int)
-    case .text: fits = a.type.isComparable(to: .text)
-    case .any: fits = true
-    default: fits = false
+    let isCompatible: Bool
+    switch collection.type {
+    case .list(let type): isCompatible = element.type.isComparable(to: type)
+    case .clock: isCompatible = element.type.isComparable(to: .int)
+    case .text: isCompatible = element.type.isComparable(to: .text)
+    case .any: isCompatible = true
+    default: isCompatible = false
     }
-    guard fits else {
-      throw error(place, "\"\(symbol.rawValue)\" cannot look for \(a.type.described) in \(b.type.described)")
+    guard isCompatible else {
+      throw error(
+        location,
+        "\"\(op.rawValue)\" cannot look for \(element.type.described) in \(collection.type.described)")
     }
-    return Typed(.binary(.contains, b.term, a.term), .bool)
+    return Typed(.binary(.contains, collection.term, element.term), .bool)
   }
 
   private mutating func arithmetic(
-    _ symbol: Operator, _ left: Expression, _ right: Expression, at place: SourceLocation
+    _ op: Operator, _ left: Expression, _ right: Expression, at location: SourceLocation
   ) throws(Diagnostic) -> Typed {
     let a = try check(left)
     let b = try check(right)
-    guard let type = ValueType.result(of: symbol, a.type, b.type) else {
+    guard let type = ValueType.result(of: op, a.type, b.type) else {
       let types = "\(a.type.described) and \(b.type.described)"
-      throw error(place, "\"\(symbol.rawValue)\" cannot combine \(types)")
+      throw error(location, "\"\(op.rawValue)\" cannot combine \(types)")
     }
-    return Typed(.binary(symbol, a.term, b.term), type)
+    return Typed(.binary(op, a.term, b.term), type)
   }
 }

@@ -1,14 +1,15 @@
 import Engine
 
-/// A token of a condition.
+/// A token in a condition.
 package enum ConditionToken: Equatable, Sendable {
   case name(String)
   case value(Value)
   case symbol(String)
-  /// `->`, which ends the condition. The text behind it is not part of the condition.
+  /// `->`, which ends the condition.
   case arrow
   case end
 
+  /// A description of the token for error messages.
   var described: String {
     switch self {
     case .name(let name): quotedForMessage(name)
@@ -21,10 +22,11 @@ package enum ConditionToken: Equatable, Sendable {
   }
 }
 
-/// Splits one line of text into tokens.
+/// Splits one line of a condition into tokens.
 package struct ConditionLexer {
   package let characters: [Character]
   let start: SourceLocation
+  /// The index of the next unread character.
   package private(set) var offset = 0
 
   package init(_ text: some StringProtocol, at start: SourceLocation) {
@@ -33,80 +35,84 @@ package struct ConditionLexer {
   }
 
   func place(_ offset: Int) -> SourceLocation { SourceLocation(start.line, start.column + offset) }
+
   package func error(_ offset: Int, _ message: String) -> Diagnostic {
     Diagnostic(line: start.line, column: start.column + offset, message)
   }
 
   private static let pairs = ["==", "!=", "<=", ">=", "->"]
+
   private static let singles: [Character] = [
     "(", ")", "[", "]", ",", ".", "<", ">", "+", "-", "*", "/", "%",
   ]
 
-  /// Returns the next token and its offset, in characters from 0.
-  package mutating func next() throws(Diagnostic) -> (ConditionToken, Int) {
+  /// Returns the next token and the zero-based character offset where it starts.
+  package mutating func next() throws(Diagnostic) -> (token: ConditionToken, offset: Int) {
     while offset < characters.count, characters[offset] == " " || characters[offset] == "\t" { offset += 1 }
-    let begin = offset
-    guard offset < characters.count else { return (.end, begin) }
+    let tokenStart = offset
+    guard offset < characters.count else { return (.end, tokenStart) }
     let character = characters[offset]
     if character.isWordStart {
       while offset < characters.count, characters[offset].isWordPart { offset += 1 }
-      return (.name(String(characters[begin..<offset])), begin)
+      return (.name(String(characters[tokenStart..<offset])), tokenStart)
     }
-    if character.isDigit { return (.value(try number()), begin) }
-    if character == "\"" { return (.value(.text(try text())), begin) }
+    if character.isDigit { return (.value(try number()), tokenStart) }
+    if character == "\"" { return (.value(.text(try text())), tokenStart) }
     if offset + 1 < characters.count {
       let pair = String(characters[offset...(offset + 1)])
       if Self.pairs.contains(pair) {
         offset += 2
-        return (pair == "->" ? .arrow : .symbol(pair), begin)
+        return (pair == "->" ? .arrow : .symbol(pair), tokenStart)
       }
     }
     guard Self.singles.contains(character) else {
-      let hints: [(Character, String)] = [("=", "=="), ("!", "not"), ("&", "and"), ("|", "or")]
-      let hint = hints.first { $0.0 == character }.map { "; did you mean \"\($0.1)\"?" } ?? ""
-      throw error(begin, "\(quotedForMessage(String(character))) is not valid in a condition\(hint)")
+      let corrections: [Character: String] = ["=": "==", "!": "not", "&": "and", "|": "or"]
+      let hint = corrections[character].map { "; did you mean \"\($0)\"?" } ?? ""
+      throw error(tokenStart, "\(quotedForMessage(String(character))) is not valid in a condition\(hint)")
     }
     offset += 1
-    return (.symbol(String(character)), begin)
+    return (.symbol(String(character)), tokenStart)
   }
 
   private mutating func text() throws(Diagnostic) -> String {
-    let begin = offset
-    var out = ""
+    let tokenStart = offset
+    var contents = ""
     offset += 1
     while offset < characters.count {
       let character = characters[offset]
       offset += 1
-      if character == "\"" { return out }
+      if character == "\"" { return contents }
       guard character == "\\" else {
-        out.append(character)
+        contents.append(character)
         continue
       }
       guard offset < characters.count, characters[offset] == "\"" || characters[offset] == "\\" else {
         throw error(offset - 1, "a \"\\\" in a string can only escape \" or \\")
       }
-      out.append(characters[offset])
+      contents.append(characters[offset])
       offset += 1
     }
-    throw error(begin, "this string has no closing \"")
+    throw error(tokenStart, "this string has no closing \"")
   }
 
   private mutating func digits() -> String {
-    let begin = offset
+    let tokenStart = offset
     while offset < characters.count, characters[offset].isDigit { offset += 1 }
-    return String(characters[begin..<offset])
+    return String(characters[tokenStart..<offset])
   }
 
   private mutating func number() throws(Diagnostic) -> Value {
-    let begin = offset
-    let whole = digits()
+    let tokenStart = offset
+    let integerPart = digits()
     var decimals = ""
     if offset + 1 < characters.count, characters[offset] == ".", characters[offset + 1].isDigit {
       offset += 1
       decimals = digits()
     }
-    guard whole.count + decimals.count <= 15, decimals.count <= 9, let mantissa = Int(whole + decimals) else {
-      throw error(begin, "this number has more than 15 digits or 9 decimals")
+    guard integerPart.count + decimals.count <= 15, decimals.count <= 9,
+      let mantissa = Int(integerPart + decimals)
+    else {
+      throw error(tokenStart, "this number has more than 15 digits or 9 decimals")
     }
     let unitStart = offset
     if offset < characters.count, characters[offset] == "%" {
@@ -119,27 +125,28 @@ package struct ConditionLexer {
     if unit.isEmpty {
       return decimals.isEmpty ? .int(mantissa) : .number(Double(mantissa) / Double(scale))
     }
-    guard let size = Self.units.first(where: { $0.0 == unit })?.1 else {
-      let known = Self.units.map(\.0)
-      let list = known.joined(separator: " ")
+    guard let size = Self.units.first(where: { $0.name == unit })?.size else {
+      let unitNames = Self.units.map(\.name)
+      let list = unitNames.joined(separator: " ")
       throw error(
         unitStart,
-        "unknown unit \(quotedForMessage(unit)); units are \(list)\(didYouMean(unit, among: known))")
+        "unknown unit \(quotedForMessage(unit)); units are \(list)\(didYouMean(unit, among: unitNames))")
     }
     let (product, overflow) = mantissa.multipliedReportingOverflow(by: size)
-    guard !overflow else { throw error(begin, "this number is too large") }
+    guard !overflow else { throw error(tokenStart, "this number is too large") }
     guard product % scale == 0 else {
-      let finest = Self.isTime(unit) ? "1us" : "1ppm"
-      throw error(begin, "the smallest supported step is \(finest)")
+      let resolution = Self.isTime(unit) ? "1us" : "1ppm"
+      throw error(tokenStart, "the smallest supported step is \(resolution)")
     }
     return Self.isTime(unit) ? .time(.microseconds(product / scale)) : .percent(ppm: product / scale)
   }
 
-  /// The size of each unit: in microseconds for a time, in parts per million for a share.
-  private static let units: [(String, Int)] = [
+  /// The size of each unit, in microseconds for times and in parts per million for ratios.
+  private static let units: [(name: String, size: Int)] = [
     ("us", 1), ("ms", 1_000), ("s", 1_000_000), ("m", 60_000_000), ("h", 3_600_000_000),
     ("d", 86_400_000_000), ("%", 10_000), ("ppm", 1),
   ]
+
   private static func isTime(_ unit: String) -> Bool { unit != "%" && unit != "ppm" }
 }
 
@@ -149,9 +156,9 @@ extension Character {
   fileprivate var isWordPart: Bool { isWordStart || isDigit || self == "_" }
 }
 
-/// 10 to the power of `exponent`, which is at most 18 because `Int` holds no larger power.
+/// Returns 10 to the power of `exponent`, which must be at most 18 to fit in an `Int`.
 func powerOfTen(_ exponent: Int) -> Int {
-  var out = 1
-  for _ in 0..<exponent { out *= 10 }
-  return out
+  var result = 1
+  for _ in 0..<exponent { result *= 10 }
+  return result
 }

@@ -1,16 +1,18 @@
-/// Limits for conditions, which may come from a stranger and must not block the program.
+/// Limits that keep a condition from an untrusted lesson from hanging the program.
 package enum ConditionLimits {
-  /// The maximum number of syntax nodes in a condition, and of nested levels.
+  /// The maximum number of nodes in a syntax tree.
   package static let size = 2_000
+  /// The maximum nesting depth.
   package static let depth = 64
-  /// The maximum number of events for a query over pairs of events.
+  /// The maximum number of events that a query over pairs of events examines.
   package static let pairedEvents = 4_000
-  /// The maximum number of combinations of rows that queries inside each other may go through. A table that
-  /// grows with the run counts as `usualRows` rows.
+  /// The maximum number of row combinations that nested queries may scan, as estimated by the type checker.
   package static let combinations = 1_000_000
+  /// The size that this estimate assumes for a table that grows during a run.
   package static let usualRows = 100
-  /// The maximum number of steps of one evaluation of a condition, and of all its evaluations in a run. A
-  /// step is the value of one part for one row. A condition that needs more has no value.
+  /// The step budget for one evaluation, where a step evaluates one term for one row. A condition that
+  /// exceeds its budget has no value.
   package static let evaluationSteps = 10_000_000
+  /// The step budget for observing a whole run.
   package static let runSteps = 400_000_000
 }

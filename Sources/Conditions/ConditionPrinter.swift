@@ -1,10 +1,10 @@
 import Engine
 
 extension Expression {
-  /// The condition as one line of text, with the fewest parentheses that keep its form.
+  /// The expression in canonical form: one line, with only the parentheses that precedence requires.
   package var text: String { printed(within: .lowest) }
 
-  /// The precedence of a form, lowest first.
+  /// Precedence levels, from loosest to tightest.
   private enum Level: Int {
     case lowest, conjunct, negation, comparison, sum, product, unary, postfix, primary
   }
@@ -14,7 +14,9 @@ extension Expression {
     case .either: .lowest
     case .all: .conjunct
     case .not: .negation
-    case .binary(let symbol, _, _): symbol.isSum ? .sum : symbol.isProduct ? .product : .comparison
+    case .binary(let op, _, _) where op.isSum: .sum
+    case .binary(let op, _, _) where op.isProduct: .product
+    case .binary: .comparison
     case .negative: .unary
     case .member: .postfix
     default: .primary
@@ -36,27 +38,34 @@ extension Expression {
     case .all(let items): items.map { $0.printed(within: .negation) }.joined(separator: " and ")
     case .not(let inner): "not \(inner.printed(within: .negation))"
     case .negative(let inner): "-\(inner.printed(within: .unary))"
-    case .binary(let symbol, let left, let right): Self.binary(symbol, left, right)
-    case .query(let quantifier, let over): "\(quantifier.rawValue)(\(over.text))"
-    case .aggregate(let aggregate, let value, let over):
-      "\(aggregate.rawValue)(\(value.printed(within: .sum)) of \(over.text))"
-    case .trace(let word, let inner): "\(word.rawValue)(\(inner.text))"
-    case .held(let inner, let span): "held(\(inner.text), \(Self.literal(span)))"
+    case .binary(let op, let left, let right): Self.binary(op, left, right)
+    case .query(let quantifier, let source): "\(quantifier.rawValue)(\(source.text))"
+    case .aggregate(let aggregate, let value, let source):
+      "\(aggregate.rawValue)(\(value.printed(within: .sum)) of \(source.text))"
+    case .trace(let op, let inner): "\(op.rawValue)(\(inner.text))"
+    case .held(let inner, let duration): "held(\(inner.text), \(Self.literal(duration)))"
     case .before(let first, let second): "before(\(first.text), \(second.text))"
     case .at(let time, let inner): "at(\(Self.literal(time)), \(inner.text))"
     case .inRun(let run, let inner): "in_run(\(run), \(inner.text))"
     }
   }
 
-  private static func binary(_ symbol: Operator, _ left: Expression, _ right: Expression) -> String {
-    let (a, b): (Level, Level) =
-      symbol.isSum ? (.sum, .product) : symbol.isProduct ? (.product, .unary) : (.sum, .sum)
-    return "\(left.printed(within: a)) \(symbol.rawValue) \(right.printed(within: b))"
+  private static func binary(_ op: Operator, _ left: Expression, _ right: Expression) -> String {
+    let context: (left: Level, right: Level) =
+      if op.isSum {
+        (.sum, .product)
+      } else if op.isProduct {
+        (.product, .unary)
+      } else {
+        (.sum, .sum)
+      }
+    return "\(left.printed(within: context.left)) \(op.rawValue) \(right.printed(within: context.right))"
   }
 
   private static func joined(_ items: [Expression]) -> String {
     items.map(\.text).joined(separator: ", ")
   }
+
   private static func arguments(_ items: [Expression]?) -> String { items.map { "(\(joined($0)))" } ?? "" }
 
   private static func literal(_ value: Value) -> String {
@@ -69,14 +78,14 @@ extension Expression {
     }
   }
 
-  /// Returns the shortest decimal fraction, with at most nine places, that equals the number.
+  /// Formats a number with the fewest decimal places (at most nine) that represent it exactly.
   private static func decimal(_ number: Double) -> String {
     for places in 1...9 {
       let scale = powerOfTen(places)
       let mantissa = (number * Double(scale)).rounded()
       guard mantissa < 1e15, mantissa / Double(scale) == number else { continue }
-      let (whole, rest) = Int(mantissa).quotientAndRemainder(dividingBy: scale)
-      return "\(whole).\(String(rest + scale).dropFirst())"
+      let (whole, fraction) = Int(mantissa).quotientAndRemainder(dividingBy: scale)
+      return "\(whole).\(String(fraction + scale).dropFirst())"
     }
     return String(number)
   }

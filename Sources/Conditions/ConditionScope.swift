@@ -1,17 +1,18 @@
 import Engine
 import Sessions
 
-/// The names that the conditions of a lesson may use.
+/// The names that a lesson's conditions can refer to.
 package struct ConditionScope: Sendable {
   package let schema: Schema
   /// The nodes and clients of the lesson's scenario.
   package let roster: Roster
-  /// The ids of the goals, questions and runs that are in scope at the condition.
+  /// The ids of the goals in scope.
   package var goals: [String]
+  /// The ids of the questions in scope.
   package var questions: [String]
+  /// The names of the runs in scope.
   package var runs: [String]
-  /// The tables of the system, and those of what the learner says. Text with a known vocabulary has a symbol
-  /// type.
+  /// The system's tables, followed by the tables of the learner's claims.
   let tables: [TableSchema]
 
   package init(
@@ -25,7 +26,7 @@ package struct ConditionScope: Sendable {
     tables = schema.tables.map { Self.withWords($0, schema) } + Self.claims
   }
 
-  /// The tables of what the learner says of a run, with one row for each claim. `JudgedClaim` has the rows.
+  /// The tables of the learner's claims about a run, with one row per claim. See `JudgedClaim.row`.
   private static let claims = [
     TableSchema(
       "labels", "The labels that the learner gave to pairs of events.",
@@ -54,49 +55,58 @@ package struct ConditionScope: Sendable {
       "notes", "What the learner last wrote about the run.",
       [FieldSchema("words", .int, "How many words it has.")]),
   ]
-  /// Whether a table has the learner's claims, and not rows of the run.
+
+  /// Whether the table holds the learner's claims rather than simulation state.
   static func isAboutLearner(_ table: String) -> Bool { claims.contains { $0.name == table } }
-  /// The name of the table of bookmarked runs. Every condition about a run can be a field of it.
+
+  /// The name of the table of bookmarked runs. Any expression about a run can serve as one of its fields.
   static let runsName = "runs"
 
   package func table(named name: String) -> TableSchema? { tables.first { $0.name == name } }
   var tableNames: [String] { tables.map(\.name) + [Self.runsName] }
 
-  /// Gives text fields with a known vocabulary a symbol type, so that the checker finds misspelled words.
+  /// Narrows text fields that have a fixed vocabulary to a symbol type, so the checker can catch typos.
   private static func withWords(_ table: TableSchema, _ schema: Schema) -> TableSchema {
-    let words: (field: String, words: [String])
+    let vocabulary: (field: String, words: [String])
     switch table.name {
-    case "ops", "lost_acked", "stale_reads": words = ("kind", schema.requests.map(\.kind))
-    case "messages": words = ("kind", schema.allMessageKinds)
-    case "faults": words = ("verb", Verbs.world)
+    case "ops", "lost_acked", "stale_reads": vocabulary = ("kind", schema.requests.map(\.kind))
+    case "messages": vocabulary = ("kind", schema.allMessageKinds)
+    case "faults": vocabulary = ("verb", Verbs.world)
     default: return table
     }
     let fields = table.fields.map { field in
-      guard field.name == words.field, field.type == .text, !words.words.isEmpty else { return field }
-      return FieldSchema(field.name, .symbol(words.words), field.sentence, god: field.needsGlobalView)
+      guard field.name == vocabulary.field, field.type == .text, !vocabulary.words.isEmpty else {
+        return field
+      }
+      return FieldSchema(field.name, .symbol(vocabulary.words), field.sentence, god: field.needsGlobalView)
     }
     return TableSchema(table.name, table.sentence, fields)
   }
 }
 
-/// What the learner has done in this lesson so far. Conditions can read it.
+/// What the learner has done in the lesson so far, as conditions see it.
 package struct LearnerState: Equatable, Sendable {
-  /// The names of the commands that the learner gave in this step.
+  /// The names of the commands that the learner has used in this step.
   package var verbs: [String]
-  /// The answers by question id. A value is the number of the chosen option, or the typed text.
+
+  /// The learner's answers, by question id. Each value is the chosen option's number or the text they typed.
   package var answers: [(id: String, value: Value)] {
     get { zip(answerIDs, answerValues).map { (id: $0, value: $1) } }
-    set { (answerIDs, answerValues) = (newValue.map(\.id), newValue.map(\.value)) }
+    set {
+      answerIDs = newValue.map(\.id)
+      answerValues = newValue.map(\.value)
+    }
   }
+
   private var answerIDs: [String]
   private var answerValues: [Value]
-  /// What the learner said of the run in this step.
+  /// The claims that the learner has made about the run in this step.
   package var claims: [JudgedClaim]
-  /// Goals reached so far.
+  /// The ids of the goals reached so far.
   package var goals: [String]
-  /// How often the learner restarted this step without having reached its goal.
+  /// How many times the learner has restarted this step before reaching its goal.
   package var tries: Int
-  /// How long the learner has not pressed a key, in real time.
+  /// The wall-clock time since the last key press.
   package var idle: Duration
 
   package init(
@@ -111,6 +121,7 @@ package struct LearnerState: Equatable, Sendable {
     self.tries = tries
     self.idle = idle
   }
+
   func answer(_ id: String) -> Value? {
     answerIDs.firstIndex(of: id).map { answerValues[$0] }
   }

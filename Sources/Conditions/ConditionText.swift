@@ -1,24 +1,29 @@
 import Engine
 
-/// Parses conditions. The printed form of an expression parses to an equal expression.
+/// Parses conditions. Printing an expression and parsing the result yields an equal expression.
 package enum ConditionText {
-  /// Parses a whole condition. `place` is its position in the file, for error messages.
-  package static func parse(_ text: some StringProtocol, at place: SourceLocation) throws(Diagnostic)
+  /// Parses a complete condition.
+  ///
+  /// - Parameter location: Where `text` starts in its file, for diagnostics.
+  /// - Throws: The first syntax error, or a violation of `ConditionLimits`.
+  package static func parse(_ text: some StringProtocol, at location: SourceLocation) throws(Diagnostic)
     -> Expression
   {
-    let (expression, rest) = try parsePrefix(text, at: place)
-    guard rest == nil else {
-      let column = place.column + text.count - (rest ?? "").count - 2
-      throw Diagnostic(line: place.line, column: column, "\"->\" isn't allowed in this condition")
+    let (expression, rest) = try parsePrefix(text, at: location)
+    if let rest {
+      let column = location.column + text.count - rest.count - "->".count
+      throw Diagnostic(line: location.line, column: column, "\"->\" isn't allowed in this condition")
     }
     return expression
   }
 
-  /// Parses a condition up to the end or to `->`. `rest` is the text behind the arrow, if there is one.
+  /// Parses a condition up to `->` or the end of the text.
+  ///
+  /// - Returns: The expression, and the text after the arrow if there is one.
   package static func parsePrefix(
-    _ text: some StringProtocol, at place: SourceLocation
+    _ text: some StringProtocol, at location: SourceLocation
   ) throws(Diagnostic) -> (expression: Expression, rest: String?) {
-    var parser = try ConditionParser(text, at: place)
+    var parser = try ConditionParser(text, at: location)
     let expression = try parser.condition()
     switch parser.token {
     case .end: return (expression, nil)
@@ -36,36 +41,44 @@ struct ConditionParser {
   private var level = 0
   private var size = 0
 
-  init(_ text: some StringProtocol, at place: SourceLocation) throws(Diagnostic) {
-    lexer = ConditionLexer(text, at: place)
+  init(_ text: some StringProtocol, at location: SourceLocation) throws(Diagnostic) {
+    lexer = ConditionLexer(text, at: location)
     try advance()
   }
 
+  /// The text after the current token.
   var rest: String { String(lexer.characters[lexer.offset...]) }
+
   private var place: SourceLocation { lexer.place(begin) }
 
-  private mutating func advance() throws(Diagnostic) { (token, begin) = try lexer.next() }
+  private mutating func advance() throws(Diagnostic) {
+    let next = try lexer.next()
+    token = next.token
+    begin = next.offset
+  }
 
   func expected(_ what: String) -> Diagnostic {
     lexer.error(begin, "found \(token.described), expected \(what)")
   }
 
-  private mutating func make(_ form: Expression.Form, at place: SourceLocation) throws(Diagnostic)
+  /// Creates a syntax node, enforcing the limits on size and depth.
+  private mutating func make(_ form: Expression.Form, at location: SourceLocation) throws(Diagnostic)
     -> Expression
   {
     size += 1
-    let out = Expression(form, at: place)
+    let expression = Expression(form, at: location)
     guard size <= ConditionLimits.size else {
       let limit = "at most \(ConditionLimits.size) parts are allowed"
-      throw Diagnostic(line: place.line, column: place.column, "this condition is too large: \(limit)")
+      throw Diagnostic(line: location.line, column: location.column, "this condition is too large: \(limit)")
     }
-    guard out.depth <= ConditionLimits.depth else { throw tooDeep(place) }
-    return out
+    guard expression.depth <= ConditionLimits.depth else { throw tooDeep(location) }
+    return expression
   }
 
-  private func tooDeep(_ place: SourceLocation) -> Diagnostic {
+  private func tooDeep(_ location: SourceLocation) -> Diagnostic {
     let limit = "at most \(ConditionLimits.depth) levels are allowed"
-    return Diagnostic(line: place.line, column: place.column, "this condition is nested too deeply: \(limit)")
+    return Diagnostic(
+      line: location.line, column: location.column, "this condition is nested too deeply: \(limit)")
   }
 
   private func isNext(_ symbol: String) -> Bool { token == .symbol(symbol) }
@@ -76,7 +89,7 @@ struct ConditionParser {
     try advance()
   }
 
-  // cond = and { "or" and }
+  // condition = conjunction { "or" conjunction }
   mutating func condition() throws(Diagnostic) -> Expression {
     level += 1
     defer { level -= 1 }
@@ -90,7 +103,7 @@ struct ConditionParser {
     return items.count == 1 ? items[0] : try make(.either(items), at: start)
   }
 
-  // and = not { "and" not }
+  // conjunction = negation { "and" negation }
   private mutating func conjunction() throws(Diagnostic) -> Expression {
     let start = place
     var items = [try negation()]
@@ -101,7 +114,7 @@ struct ConditionParser {
     return items.count == 1 ? items[0] : try make(.all(items), at: start)
   }
 
-  // not = "not" not | cmp
+  // negation = "not" negation | comparison
   private mutating func negation() throws(Diagnostic) -> Expression {
     guard isNextName("not") else { return try comparison() }
     let start = place
@@ -112,17 +125,17 @@ struct ConditionParser {
     return try make(.not(try negation()), at: start)
   }
 
-  // cmp = sum [ operator sum ]
+  // comparison = sum [ operator sum ]
   private mutating func comparison() throws(Diagnostic) -> Expression {
     let left = try sum()
-    guard let symbol = nextOperator(), symbol.isComparison else { return left }
+    guard let op = nextOperator(), op.isComparison else { return left }
     let start = place
     try advance()
     let right = try sum()
     if let second = nextOperator(), second.isComparison {
       throw lexer.error(begin, "comparisons do not chain; join two with \"and\"")
     }
-    return try make(.binary(symbol, left, right), at: start)
+    return try make(.binary(op, left, right), at: start)
   }
 
   private func nextOperator() -> Operator? {
@@ -134,29 +147,29 @@ struct ConditionParser {
     }
   }
 
-  // sum = prod { ("+" | "-") prod }
+  // sum = product { ("+" | "-") product }
   private mutating func sum() throws(Diagnostic) -> Expression {
     var left = try product()
-    while let symbol = nextOperator(), symbol.isSum {
+    while let op = nextOperator(), op.isSum {
       let start = place
       try advance()
-      left = try make(.binary(symbol, left, try product()), at: start)
+      left = try make(.binary(op, left, try product()), at: start)
     }
     return left
   }
 
-  // prod = unary { ("*" | "/" | "%") unary }
+  // product = unary { ("*" | "/" | "%") unary }
   private mutating func product() throws(Diagnostic) -> Expression {
     var left = try unary()
-    while let symbol = nextOperator(), symbol.isProduct {
+    while let op = nextOperator(), op.isProduct {
       let start = place
       try advance()
-      left = try make(.binary(symbol, left, try unary()), at: start)
+      left = try make(.binary(op, left, try unary()), at: start)
     }
     return left
   }
 
-  // unary = "-" unary | post
+  // unary = "-" unary | postfix
   private mutating func unary() throws(Diagnostic) -> Expression {
     guard isNext("-") else { return try postfix() }
     let start = place
@@ -167,7 +180,7 @@ struct ConditionParser {
     return try make(.negative(try unary()), at: start)
   }
 
-  // post = prim { "." name [ args ] }
+  // postfix = primary { "." name [ arguments ] }
   private mutating func postfix() throws(Diagnostic) -> Expression {
     var base = try primary()
     while isNext(".") {
@@ -186,24 +199,24 @@ struct ConditionParser {
     return try items(until: ")")
   }
 
-  private mutating func items(until close: String) throws(Diagnostic) -> [Expression] {
-    var out: [Expression] = []
-    if isNext(close) {
+  private mutating func items(until closingSymbol: String) throws(Diagnostic) -> [Expression] {
+    var elements: [Expression] = []
+    if isNext(closingSymbol) {
       try advance()
-      return out
+      return elements
     }
     while true {
-      out.append(try condition())
+      elements.append(try condition())
       if isNext(",") {
         try advance()
         continue
       }
-      try expect(close)
-      return out
+      try expect(closingSymbol)
+      return elements
     }
   }
 
-  // prim = value | list | "(" cond ")" | query | aggr | time | name [ args ]
+  // primary = value | list | "(" condition ")" | query | aggregate | temporal | name [ arguments ]
   private mutating func primary() throws(Diagnostic) -> Expression {
     let start = place
     switch token {
@@ -227,6 +240,7 @@ struct ConditionParser {
     }
   }
 
+  /// Parses whatever follows a name that was just consumed.
   private mutating func named(_ name: String, at start: SourceLocation) throws(Diagnostic) -> Expression {
     switch name {
     case "true": return try make(.literal(.bool(true)), at: start)
@@ -238,11 +252,11 @@ struct ConditionParser {
     switch ConditionWord.named(name)?.role {
     case .query(let quantifier): return try query(quantifier, at: start)
     case .aggregate(let aggregate): return try self.aggregate(aggregate, at: start)
-    case .trace(let word):
+    case .trace(let op):
       try advance()
       let inner = try condition()
       try expect(")")
-      return try make(.trace(word, inner), at: start)
+      return try make(.trace(op, inner), at: start)
     case .held: return try held(at: start)
     case .before: return try before(at: start)
     case .at: return try at(at: start)
@@ -255,9 +269,9 @@ struct ConditionParser {
     -> Expression
   {
     try expect("(")
-    let over = try over()
+    let source = try over()
     try expect(")")
-    return try make(.query(quantifier, over), at: start)
+    return try make(.query(quantifier, source), at: start)
   }
 
   private mutating func aggregate(_ aggregate: Aggregate, at start: SourceLocation) throws(Diagnostic)
@@ -267,22 +281,22 @@ struct ConditionParser {
     let value = try sum()
     guard isNextName("of") else { throw expected("\"of\" and a table") }
     try advance()
-    let over = try over()
+    let source = try over()
     try expect(")")
-    return try make(.aggregate(aggregate, value, over), at: start)
+    return try make(.aggregate(aggregate, value, source), at: start)
   }
 
-  // over = [ name [ "," name ] "in" ] table [ "where" cond ]
+  // source = [ name [ "," name ] "in" ] table [ "where" condition ]
   private mutating func over() throws(Diagnostic) -> Over {
     var names: [String] = []
     var table = try plainName("the name of a table")
-    var start = table.place
+    var start = table.location
     if isNext(",") {
       try advance()
       let second = try plainName("a second name")
       guard second.name != table.name else {
         throw Diagnostic(
-          line: second.place.line, column: second.place.column, "the two names of a pair must differ")
+          line: second.location.line, column: second.location.column, "the two names of a pair must differ")
       }
       names = [table.name, second.name]
       guard isNextName("in") else { throw expected("\"in\" and a table") }
@@ -292,15 +306,16 @@ struct ConditionParser {
     if !names.isEmpty {
       try advance()
       table = try plainName("the name of a table")
-      start = table.place
+      start = table.location
     }
     guard isNextName("where") else { return Over(names, in: table.name, at: start) }
     try advance()
     return Over(names, in: table.name, where: try condition(), at: start)
   }
 
-  private mutating func plainName(_ what: String) throws(Diagnostic) -> (name: String, place: SourceLocation)
-  {
+  private mutating func plainName(_ what: String) throws(Diagnostic) -> (
+    name: String, location: SourceLocation
+  ) {
     guard case .name(let name) = token, !ConditionWord.reserved.contains(name) else { throw expected(what) }
     let start = place
     try advance()

@@ -1,7 +1,7 @@
 import Engine
 
 extension ValueType {
-  /// The type as error messages name it.
+  /// A description of the type for error messages.
   var described: String {
     switch self {
     case .bool: "a condition (true or false)"
@@ -18,7 +18,7 @@ extension ValueType {
     }
   }
 
-  /// Whether values of the two types can be equal.
+  /// Whether values of the two types can be compared for equality.
   func isComparable(to other: ValueType) -> Bool {
     switch (self, other) {
     case (.any, _), (_, .any): true
@@ -34,7 +34,7 @@ extension ValueType {
     }
   }
 
-  /// Whether its values have an order.
+  /// Whether values of this type can be compared with `<`.
   var isOrdered: Bool {
     switch self {
     case .int, .number, .percent, .time, .any: true
@@ -42,7 +42,7 @@ extension ValueType {
     }
   }
 
-  /// The sum of an empty list of values of this type.
+  /// The sum of no values of this type.
   var zero: Value {
     switch self {
     case .time: .time(.zero)
@@ -52,24 +52,24 @@ extension ValueType {
     }
   }
 
-  /// The type of `a op b`; nil if the operator does not accept these types.
-  static func result(of symbol: Operator, _ a: ValueType, _ b: ValueType) -> ValueType? {
-    let isCount = { (type: ValueType) in type == .int || type == .number || type == .any }
+  /// Returns the type of `a op b`, or nil if the operator doesn't accept these types.
+  static func result(of op: Operator, _ a: ValueType, _ b: ValueType) -> ValueType? {
+    let isUnitless = { (type: ValueType) in type == .int || type == .number || type == .any }
     if a == .any && b == .any { return .any }
-    switch symbol {
+    switch op {
     case .plus, .minus:
       if a == .any { return b.isOrdered ? b : nil }
       if b == .any { return a.isOrdered ? a : nil }
       if a == b { return a.isOrdered ? a : nil }
-      return isCount(a) && isCount(b) ? .number : nil
+      return isUnitless(a) && isUnitless(b) ? .number : nil
     case .times:
       if a == .int && b == .int { return .int }
-      if isCount(a) && isCount(b) { return .number }
-      if isCount(a) && (b == .time || b == .percent) { return b }
-      return isCount(b) && (a == .time || a == .percent) ? a : nil
+      if isUnitless(a) && isUnitless(b) { return .number }
+      if isUnitless(a) && (b == .time || b == .percent) { return b }
+      return isUnitless(b) && (a == .time || a == .percent) ? a : nil
     case .divided:
-      if isCount(a) && isCount(b) { return .number }
-      if (a == .time || a == .percent) && isCount(b) { return a }
+      if isUnitless(a) && isUnitless(b) { return .number }
+      if (a == .time || a == .percent) && isUnitless(b) { return a }
       return a.isOrdered && (a == b || a == .any || b == .any) ? .number : nil
     case .remainder:
       return [a, b].allSatisfy { $0 == .int || $0 == .any } ? .int : nil
@@ -78,12 +78,12 @@ extension ValueType {
     }
   }
 
-  /// The type of an aggregate over values of this type; nil if the aggregate does not accept it.
+  /// Returns the type of an aggregate over this type, or nil if the aggregate doesn't accept it.
   func result(of aggregate: Aggregate) -> ValueType? {
     switch aggregate {
     case .distinct: .int
-    case .avg: isOrdered ? (self == .int ? .number : self) : nil
-    case .sum, .min, .max, .p50, .p90, .p99: isOrdered ? self : nil
+    case .avg where self == .int: .number
+    case .sum, .min, .max, .avg, .p50, .p90, .p99: isOrdered ? self : nil
     }
   }
 }

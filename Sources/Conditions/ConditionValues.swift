@@ -1,11 +1,12 @@
 import Engine
 
-/// Comparison and arithmetic of values. Integers, times and percentages are exact, and an overflow gives nil.
+/// Comparisons and arithmetic. Integers, times and percentages are exact, and overflow yields `.none`.
 extension Value {
-  /// A numeric value as a count of its smallest unit, which is 1 us for a time and 1 ppm for a percentage.
+  /// A numeric value. Times are in microseconds, and ratios are in parts per million.
   private enum Quantity {
     case count(Int), time(Int), share(Int), number(Double)
   }
+
   private var quantity: Quantity? {
     switch self {
     case .int(let value): .count(value)
@@ -16,7 +17,7 @@ extension Value {
     }
   }
 
-  /// The value as a decimal number; nil for a time and for every value that is not numeric.
+  /// The value as a `Double`, or nil for times and non-numeric values.
   private var asDouble: Double? {
     switch self {
     case .int(let value): Double(value)
@@ -27,8 +28,8 @@ extension Value {
   }
 
   /// Returns `self op other`. Every comparison with a missing value is false, even `!=`.
-  func joined(_ symbol: Operator, with other: Value) -> Value {
-    switch symbol {
+  func joined(_ op: Operator, with other: Value) -> Value {
+    switch op {
     case .equal: return .bool(isPresent && other.isPresent && isSame(as: other))
     case .notEqual: return .bool(isPresent && other.isPresent && !isSame(as: other))
     case .less: return .bool(order(to: other) == -1)
@@ -36,13 +37,13 @@ extension Value {
     case .atMost: return .bool(order(to: other).map { $0 <= 0 } ?? false)
     case .atLeast: return .bool(order(to: other).map { $0 >= 0 } ?? false)
     case .contains, .isIn: return .bool(holds(other))
-    case .plus, .minus, .times, .divided, .remainder: return computed(symbol, other)
+    case .plus, .minus, .times, .divided, .remainder: return computed(op, other)
     }
   }
 
   private var isPresent: Bool { self != .none }
 
-  /// Whether the values are equal. An integer can equal a decimal number, and a vector clock a list.
+  /// Whether the values are equal, allowing an integer to equal a decimal and a vector clock to equal a list.
   func isSame(as other: Value) -> Bool {
     switch (self, other) {
     case (.list(let a), .list(let b)):
@@ -53,19 +54,25 @@ extension Value {
     }
   }
 
-  /// Returns -1, 0 or 1; nil if the two values have no common order.
+  /// Returns -1, 0 or 1 if this value is less than, equal to or greater than `other`, or nil if they're not
+  /// comparable.
   private func order(to other: Value) -> Int? {
     switch (quantity, other.quantity) {
     case (.count(let a), .count(let b)), (.time(let a), .time(let b)), (.share(let a), .share(let b)):
-      return a < b ? -1 : a == b ? 0 : 1
+      return Self.threeWayCompare(a, b)
     case (.time, _), (_, .time), (.count, .share), (.share, .count), (nil, _), (_, nil): return nil
     default:
       guard let a = asDouble, let b = other.asDouble, !a.isNaN, !b.isNaN else { return nil }
-      return a < b ? -1 : a == b ? 0 : 1
+      return Self.threeWayCompare(a, b)
     }
   }
 
-  /// Whether a list contains the item, or a text contains it as a substring.
+  private static func threeWayCompare<Number: Comparable>(_ a: Number, _ b: Number) -> Int {
+    if a == b { return 0 }
+    return a < b ? -1 : 1
+  }
+
+  /// Whether this list or vector clock contains the item, or this string contains it as a substring.
   private func holds(_ item: Value) -> Bool {
     guard item.isPresent else { return false }
     switch self {
@@ -78,35 +85,39 @@ extension Value {
     }
   }
 
-  private static func exact(_ result: (partialValue: Int, overflow: Bool), _ make: (Int) -> Value) -> Value {
-    result.overflow ? .none : make(result.partialValue)
+  /// Wraps the result of an integer operation, or returns `.none` if it overflowed.
+  private static func exact(_ result: (partialValue: Int, overflow: Bool), _ makeValue: (Int) -> Value)
+    -> Value
+  {
+    result.overflow ? .none : makeValue(result.partialValue)
   }
+
   private static func time(_ microseconds: Int) -> Value { .time(.microseconds(Int64(microseconds))) }
   private static func share(_ ppm: Int) -> Value { .percent(ppm: ppm) }
 
-  private func computed(_ symbol: Operator, _ other: Value) -> Value {
+  private func computed(_ op: Operator, _ other: Value) -> Value {
     guard let a = quantity, let b = other.quantity else { return .none }
     switch (a, b) {
-    case (.count(let a), .count(let b)): return Self.counted(symbol, a, b)
-    case (.time(let a), .time(let b)): return Self.likes(symbol, a, b, Self.time)
-    case (.share(let a), .share(let b)): return Self.likes(symbol, a, b, Self.share)
+    case (.count(let a), .count(let b)): return Self.counted(op, a, b)
+    case (.time(let a), .time(let b)): return Self.likes(op, a, b, Self.time)
+    case (.share(let a), .share(let b)): return Self.likes(op, a, b, Self.share)
     case (.time(let a), _):
-      return other.asDouble.map { Self.scaled(symbol, a, other, $0, Self.time) } ?? .none
-    case (_, .time(let b)) where symbol == .times:
-      return asDouble.map { Self.scaled(.times, b, self, $0, Self.time) } ?? .none
+      return Self.scaled(op, a, other, Self.time)
+    case (_, .time(let b)) where op == .times:
+      return Self.scaled(.times, b, self, Self.time)
     case (.share(let a), .count), (.share(let a), .number):
-      return other.asDouble.map { Self.scaled(symbol, a, other, $0, Self.share) } ?? .none
+      return Self.scaled(op, a, other, Self.share)
     case (.count, .share(let b)), (.number, .share(let b)):
-      guard symbol == .times else { return .none }
-      return asDouble.map { Self.scaled(.times, b, self, $0, Self.share) } ?? .none
+      guard op == .times else { return .none }
+      return Self.scaled(.times, b, self, Self.share)
     default:
       guard let a = asDouble, let b = other.asDouble else { return .none }
-      return Self.decimal(symbol, a, b)
+      return Self.decimal(op, a, b)
     }
   }
 
-  private static func counted(_ symbol: Operator, _ a: Int, _ b: Int) -> Value {
-    switch symbol {
+  private static func counted(_ op: Operator, _ a: Int, _ b: Int) -> Value {
+    switch op {
     case .plus: exact(a.addingReportingOverflow(b), Value.int)
     case .minus: exact(a.subtractingReportingOverflow(b), Value.int)
     case .times: exact(a.multipliedReportingOverflow(by: b), Value.int)
@@ -117,41 +128,41 @@ extension Value {
   }
 
   /// Adds, subtracts or divides two quantities of the same unit.
-  private static func likes(_ symbol: Operator, _ a: Int, _ b: Int, _ make: (Int) -> Value) -> Value {
-    switch symbol {
-    case .plus: exact(a.addingReportingOverflow(b), make)
-    case .minus: exact(a.subtractingReportingOverflow(b), make)
+  private static func likes(_ op: Operator, _ a: Int, _ b: Int, _ makeValue: (Int) -> Value) -> Value {
+    switch op {
+    case .plus: exact(a.addingReportingOverflow(b), makeValue)
+    case .minus: exact(a.subtractingReportingOverflow(b), makeValue)
     case .divided: decimal(.divided, Double(a), Double(b))
     default: .none
     }
   }
 
-  /// Multiplies or divides a quantity by a plain number, and rounds the result to the unit.
-  private static func scaled(
-    _ symbol: Operator, _ a: Int, _ factor: Value, _ number: Double, _ make: (Int) -> Value
-  ) -> Value {
-    switch (symbol, factor) {
-    case (.times, .int(let count)): exact(a.multipliedReportingOverflow(by: count), make)
-    case (.times, _): rounded(Double(a) * number, make)
-    case (.divided, _): number == 0 ? .none : rounded(Double(a) / number, make)
+  /// Multiplies or divides a quantity by a unitless factor, rounding to the nearest microsecond or ppm.
+  private static func scaled(_ op: Operator, _ a: Int, _ factor: Value, _ makeValue: (Int) -> Value) -> Value
+  {
+    guard let number = factor.asDouble else { return .none }
+    return switch (op, factor) {
+    case (.times, .int(let count)): exact(a.multipliedReportingOverflow(by: count), makeValue)
+    case (.times, _): rounded(Double(a) * number, makeValue)
+    case (.divided, _): number == 0 ? .none : rounded(Double(a) / number, makeValue)
     default: .none
     }
   }
 
-  private static func rounded(_ value: Double, _ make: (Int) -> Value) -> Value {
-    Int(exactly: value.rounded()).map(make) ?? .none
+  private static func rounded(_ value: Double, _ makeValue: (Int) -> Value) -> Value {
+    Int(exactly: value.rounded()).map(makeValue) ?? .none
   }
 
-  private static func decimal(_ symbol: Operator, _ a: Double, _ b: Double) -> Value {
-    let out: Double
-    switch symbol {
-    case .plus: out = a + b
-    case .minus: out = a - b
-    case .times: out = a * b
-    case .divided: out = a / b
+  private static func decimal(_ op: Operator, _ a: Double, _ b: Double) -> Value {
+    let result: Double
+    switch op {
+    case .plus: result = a + b
+    case .minus: result = a - b
+    case .times: result = a * b
+    case .divided: result = a / b
     default: return .none
     }
-    return out.isFinite ? .number(out) : .none
+    return result.isFinite ? .number(result) : .none
   }
 
   var negated: Value {
@@ -172,30 +183,33 @@ extension Value {
     }
   }
 
-  /// `self < other` for sorting values of one kind.
+  /// Returns `self < other`, for sorting values of the same type.
   func isBelow(_ other: Value) -> Bool { order(to: other) == -1 }
 }
 
 extension Aggregate {
-  /// Aggregates the present values. Without any, `sum` is `zero`, `distinct` is 0 and the others are nil.
+  /// Aggregates the values, ignoring missing ones. If none remain, `sum` is `zero`, `distinct` is 0, and the
+  /// rest are `.none`.
   func result(of values: [Value], zero: Value) -> Value {
-    let present = values.filter { $0 != .none }
+    let operands = values.filter { $0 != .none }
     switch self {
     case .sum:
-      guard let first = present.first else { return zero }
-      return present.dropFirst().reduce(first) { $0.joined(.plus, with: $1) }
-    case .min: return present.dropFirst().reduce(present.first ?? .none) { $1.isBelow($0) ? $1 : $0 }
-    case .max: return present.dropFirst().reduce(present.first ?? .none) { $0.isBelow($1) ? $1 : $0 }
+      guard let first = operands.first else { return zero }
+      return operands.dropFirst().reduce(first) { $0.joined(.plus, with: $1) }
+    case .min: return operands.dropFirst().reduce(operands.first ?? .none) { $1.isBelow($0) ? $1 : $0 }
+    case .max: return operands.dropFirst().reduce(operands.first ?? .none) { $0.isBelow($1) ? $1 : $0 }
     case .avg:
-      guard !present.isEmpty else { return .none }
-      return Aggregate.sum.result(of: present, zero: zero).joined(.divided, with: .int(present.count))
-    case .p50: return Self.percentile(50, of: present)
-    case .p90: return Self.percentile(90, of: present)
-    case .p99: return Self.percentile(99, of: present)
+      guard !operands.isEmpty else { return .none }
+      return Aggregate.sum.result(of: operands, zero: zero).joined(.divided, with: .int(operands.count))
+    case .p50: return Self.percentile(50, of: operands)
+    case .p90: return Self.percentile(90, of: operands)
+    case .p99: return Self.percentile(99, of: operands)
     case .distinct:
-      var seen: [Value] = []
-      for value in present where !seen.contains(where: { $0.isSame(as: value) }) { seen.append(value) }
-      return .int(seen.count)
+      var distinctValues: [Value] = []
+      for value in operands where !distinctValues.contains(where: { $0.isSame(as: value) }) {
+        distinctValues.append(value)
+      }
+      return .int(distinctValues.count)
     }
   }
 
@@ -208,13 +222,13 @@ extension Aggregate {
 }
 
 extension String {
-  /// Whether `part` is a substring of this text. The empty string always is.
+  /// Whether `part` occurs in this string, comparing Unicode scalars. The empty string always does.
   fileprivate func hasPart(_ part: String) -> Bool {
-    let whole = Array(unicodeScalars)
-    let wanted = Array(part.unicodeScalars)
-    guard wanted.count <= whole.count else { return false }
-    return (0...(whole.count - wanted.count)).contains { start in
-      zip(whole[start...], wanted).allSatisfy { $0 == $1 }
+    let haystack = Array(unicodeScalars)
+    let needle = Array(part.unicodeScalars)
+    guard needle.count <= haystack.count else { return false }
+    return (0...(haystack.count - needle.count)).contains { start in
+      zip(haystack[start...], needle).allSatisfy { $0 == $1 }
     }
   }
 }

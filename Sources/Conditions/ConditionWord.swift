@@ -1,45 +1,50 @@
-/// A word of the condition language, with its role in the parser and its help text.
+/// A keyword or construct of the condition language, with its role in the parser and its help text.
 ///
-/// The parser and the checker look names up in this table, and `netsplit help lesson` prints it.
+/// The parser and the type checker look up names in `all`, and `netsplit help lesson` prints it.
 package struct ConditionWord: Sendable {
   enum Role: Equatable, Sendable {
     case query(Quantifier), aggregate(Aggregate), trace(TemporalOperator)
     case held, before, at, inRun
     /// A function that the checker resolves.
     case function
-    /// A word or sign between values.
+    /// Anything that isn't written as a call, such as an operator, a literal or a table name.
     case syntax
   }
+
+  /// A section of the help text. The raw value is its heading.
   package enum Group: String, CaseIterable, Sendable {
     case values = "Values", joining = "Operators", rows = "Rows of a table"
     case figures = "Aggregates", trace = "Looking back over the run"
     case causes = "Causality, links, guarantees", runs = "Other runs", learner = "What the learner did"
   }
+
   package let name: String
   let role: Role
   package let group: Group
-  /// The syntax, in one line.
+  /// A one-line synopsis of the syntax.
   package let form: String
   package let sentence: String
-  /// An example condition, which is valid in the lesson `split-brain`.
+  /// An example that's valid in the `split-brain` lesson.
   package let example: String
 
   private init(
-    _ name: String, _ role: Role, _ group: Group, _ form: String, _ sentence: String, _ example: String
+    _ name: String, _ role: Role, _ group: Group, _ synopsis: String, _ summary: String, _ example: String
   ) {
     self.name = name
     self.role = role
     self.group = group
-    self.form = form
-    self.sentence = sentence
+    self.form = synopsis
+    self.sentence = summary
     self.example = example
   }
 
   package static func named(_ name: String) -> ConditionWord? { all.first { $0.name == name } }
-  /// The words that have arguments.
+
+  /// The names of all keywords that take arguments.
   static let calls = all.filter { $0.role != .syntax }.map(\.name)
+
   static let functions = all.filter { $0.role == .function }.map(\.name)
-  /// The words that cannot be names.
+  /// Keywords that can't be used as names.
   static let reserved = ["and", "or", "not", "in", "contains", "of", "where"]
 
   package static let all: [ConditionWord] =
@@ -73,6 +78,7 @@ package struct ConditionWord: Sendable {
       "The current simulated time, the run's seed, and the values of the system's settings.",
       "now >= 2s and rule == alone"),
   ]
+
   private static let joining = [
     ConditionWord("and", .syntax, .joining, "a and b", "Both hold.", "n1.up and n2.up"),
     ConditionWord("or", .syntax, .joining, "a or b", "At least one holds.", "n1.down or n2.down"),
@@ -93,6 +99,7 @@ package struct ConditionWord: Sendable {
     ConditionWord(
       "abs", .function, .joining, "abs(x)", "The absolute value.", "abs(n1.error) <= 10ms"),
   ]
+
   private static let rows = [
     ConditionWord(
       "any", .query(.any), .rows, "any(table where c)   any(x in table where c)",
@@ -113,6 +120,7 @@ package struct ConditionWord: Sendable {
       "With two names, the query checks every pair of distinct rows, in both orders.",
       "any(a, b in nodes where a.role == b.role and a.epoch < b.epoch)"),
   ]
+
   private static let figures = [
     ConditionWord(
       "sum", .aggregate(.sum), .figures, "sum(x of table where c)", "The total.",
@@ -140,6 +148,7 @@ package struct ConditionWord: Sendable {
       "distinct", .aggregate(.distinct), .figures, "distinct(x of table)", "Counts distinct values.",
       "distinct(epoch of nodes) == 1"),
   ]
+
   private static let trace = [
     ConditionWord(
       "ever", .trace(.ever), .trace, "ever(c)",
@@ -165,6 +174,7 @@ package struct ConditionWord: Sendable {
       "Whether c held at that time, after all events at that instant; nil until then.",
       "at(4s, n1.role == primary)"),
   ]
+
   private static let causes = [
     ConditionWord(
       "happened_before", .function, .causes, "happened_before(a, b)",
@@ -191,6 +201,7 @@ package struct ConditionWord: Sendable {
         + "acknowledged write.",
       "count(lost_acked) >= 1 and no(stale_reads)"),
   ]
+
   private static let runs = [
     ConditionWord(
       "in_run", .inRun, .runs, "in_run(name, c)",
@@ -202,6 +213,7 @@ package struct ConditionWord: Sendable {
       "All bookmarked runs; c and x are evaluated on each.", "count(runs where any(lost_acked)) >= 1"
     ),
   ]
+
   private static let learner = [
     ConditionWord(
       "did", .function, .learner, "did(command)", "The learner used that command in this step.",

@@ -1,7 +1,7 @@
 import Engine
 
-/// A command that changes only what is seen or played. The prompt, its keys and lessons all take its name
-/// from here.
+/// The name of a command that affects the view or playback but not the simulation. The prompt, key bindings
+/// and lessons all share these names.
 package enum ViewVerb: String, CaseIterable, Sendable {
   case play, pause, speed, step
   case stepBack = "step back"
@@ -11,13 +11,14 @@ package enum ViewVerb: String, CaseIterable, Sendable {
   case hint, replay, compare, chaos, copy, lessons, help, quit, why, find, filter
   case saveScenario = "save-scenario", saveRun = "save-run"
   case scale, order, snapshot, note
-  /// A setting of the program; a dial of the system has the same name and changes the world.
+  /// Changes a program setting. A different `set` command changes a setting of the simulated system.
   case set
 
-  /// The name in lessons, which have `_` where the command has a blank or a dash.
+  /// The name as lessons spell it, with `_` in place of spaces and hyphens.
   package var name: String { rawValue.replacing(" ", with: "_").replacing("-", with: "_") }
 
-  /// Whether a lesson takes note of it. It takes none of what steers the lesson or the program.
+  /// Whether `did(...)` can test for this command. Commands that control the lesson or the program itself
+  /// aren't tracked.
   package var isNoted: Bool {
     switch self {
     case .reset, .next, .previous, .answer, .hint, .chaos, .copy, .lessons, .help, .quit, .saveScenario,
@@ -28,16 +29,18 @@ package enum ViewVerb: String, CaseIterable, Sendable {
   }
 }
 
-/// The names of commands in lessons.
+/// The command names that lessons can refer to.
 package enum Verbs {
   /// The commands that change the simulated world.
   package static let world = CommandText.names
-  /// What `allow:` may name.
+
+  /// The names that `allow:` accepts.
   package static let all = world + ViewVerb.allCases.filter { $0 != .set }.map(\.name)
-  /// What `did(...)` may name.
+
+  /// The names that `did(...)` accepts.
   package static let noted = world + ViewVerb.allCases.filter(\.isNoted).map(\.name)
 
-  /// The command as a learner types it: `step back` for `step_back`, `node-view` for `node_view`.
+  /// Returns the name as a learner types it: `step back` for `step_back`, `node-view` for `node_view`.
   package static func typed(_ name: String) -> String {
     ViewVerb.allCases.first { $0.name == name }?.rawValue ?? name
   }

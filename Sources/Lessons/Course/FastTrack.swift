@@ -1,6 +1,6 @@
 /// The lessons that matter most in a system design interview.
 package enum FastTrack {
-  /// The ids of the lessons, in the order of the course.
+  /// The lesson ids, in course order.
   package static let ids = [
     "timeouts", "idempotency", "clock-skew", "primary-backup", "quorums", "cap-theorem",
     "raft-leader-election", "scaling-bottlenecks", "load-balancing", "consistent-hashing", "tail-latency",
@@ -9,7 +9,7 @@ package enum FastTrack {
 }
 
 extension LessonShelf {
-  /// The lessons of the fast track that are on this shelf, in the order of the course.
+  /// The fast-track lessons that are in this library, in course order.
   package var fastTrack: [Entry] {
     let ids = entries.map { $0.header?.id }
     return FastTrack.ids.compactMap { ids.firstIndex(of: $0) }.map { entries[$0] }

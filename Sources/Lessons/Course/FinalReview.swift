@@ -1,38 +1,44 @@
-/// The twelve questions that end the course, whether they are due or not.
+/// The twelve questions that close the course, regardless of the review schedule.
 package enum FinalReview {
-  /// The lesson after which they are asked.
+  /// The id of the lesson that the final review follows.
   package static let lastLesson = "design-your-own"
   package static let length = 12
-  /// Less urgent than any answer.
+  /// The urgency of a question that was never asked. Lower values come first, and answers range from 0 to 3.
   private static let unasked = 4
+  /// The highest urgency value that a wrong answer can have.
+  private static let wrongAnswerUrgency = 1
 
-  /// Chooses among the check questions of the lessons.
+  /// Selects the review's questions from the lessons' quizzes.
   ///
-  /// First come those that were ever wrong though the learner was certain, then other wrong ones, right
-  /// guesses, other answers, and questions that were never asked. Within each group the chapters take turns.
+  /// Questions that the learner ever got wrong while feeling certain come first, followed by other wrong
+  /// answers, lucky guesses, other correct answers, and questions that were never asked. Within each group,
+  /// the chapters take turns.
   package static func questions(
     of lessons: [Lesson], after progress: Progress
   ) -> [(lesson: Lesson, question: Question)] {
-    var ranked: [(rank: [Int], lesson: Lesson, question: Question)] = []
+    var candidates: [(rank: [Int], lesson: Lesson, question: Question)] = []
     var turns: [[Int]: Int] = [:]
     for lesson in lessons {
       let answers = progress.answers.filter { $0.lesson == lesson.header.id }
       for question in lesson.questions where lesson.check(question.id) != nil {
         var urgency = answers.filter { $0.question == question.id }.map(\.urgency).min() ?? unasked
-        // Who has not taken a lesson does not know its nodes. The last lesson was taken a minute ago.
         let words = question.allText.split { !$0.isLetter && !$0.isNumber }.map(String.init)
-        let isUnfit =
-          urgency == unasked
-          ? words.contains(where: lesson.scenario.roster.names.contains)
-          : lesson.header.id == lastLesson && urgency > 1
-        if isUnfit { urgency = unasked + 1 }
+        let isUnsuitable: Bool
+        if urgency == unasked {
+          // Someone who skipped the lesson won't recognize the names of its nodes.
+          isUnsuitable = words.contains(where: lesson.scenario.roster.names.contains)
+        } else {
+          // The learner just finished the last lesson, so only repeat what they got wrong.
+          isUnsuitable = lesson.header.id == lastLesson && urgency > wrongAnswerUrgency
+        }
+        if isUnsuitable { urgency = unasked + 1 }
         let group = [urgency, lesson.header.chapter]
         let turn = turns[group, default: 0]
         turns[group] = turn + 1
-        ranked.append(([urgency, turn, ranked.count], lesson, question))
+        candidates.append(([urgency, turn, candidates.count], lesson, question))
       }
     }
-    ranked.sort { $0.rank.lexicographicallyPrecedes($1.rank) }
-    return ranked.prefix(length).map { ($0.lesson, $0.question) }
+    candidates.sort { $0.rank.lexicographicallyPrecedes($1.rank) }
+    return candidates.prefix(length).map { ($0.lesson, $0.question) }
   }
 }

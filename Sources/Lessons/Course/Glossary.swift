@@ -4,15 +4,15 @@ import LessonTexts
 package enum Glossary {
   package struct Entry: Equatable, Sendable {
     package let word: String
-    /// Other forms, and how the screen shortens it.
+    /// Synonyms and inflections, including abbreviations used on screen.
     package let forms: [String]
     package let sentence: String
     /// The id of the lesson that teaches it.
     package let lesson: String
 
-    /// Whether a text is the beginning of one of its words.
-    package func isFound(by text: String) -> Bool {
-      let needle = text.lowercased()
+    /// Whether any word of the term or its alternate forms starts with `query`, ignoring case.
+    package func isFound(by query: String) -> Bool {
+      let needle = query.lowercased()
       return ([word] + forms).contains { name in
         let name = name.lowercased()
         return name.hasPrefix(needle) || name.contains(" " + needle)
@@ -20,24 +20,24 @@ package enum Glossary {
     }
   }
 
-  /// The words whose beginning a text is, in the order of the alphabet.
-  package static func entries(for text: String) -> [Entry] {
-    text.isEmpty ? [] : all.filter { $0.isFound(by: text) }
+  /// Returns the entries that match `query`, in alphabetical order. An empty query matches nothing.
+  package static func entries(for query: String) -> [Entry] {
+    query.isEmpty ? [] : all.filter { $0.isFound(by: query) }
   }
 
-  /// Whether all words of a text stand in the names of one thing, in whatever case.
-  package static func isMentioned(_ text: String, in names: [String]) -> Bool {
-    let all = names.joined(separator: " ").lowercased()
-    return text.lowercased().split(separator: " ").allSatisfy { all.contains($0) }
+  /// Whether every word of `query` occurs somewhere in `names`, ignoring case.
+  package static func isMentioned(_ query: String, in names: [String]) -> Bool {
+    let haystack = names.joined(separator: " ").lowercased()
+    return query.lowercased().split(separator: " ").allSatisfy { haystack.contains($0) }
   }
 
-  package static func entry(of word: String) -> Entry? { all.first { $0.word == word } }
+  package static func entry(of term: String) -> Entry? { all.first { $0.word == term } }
 
   /// Every entry, in alphabetical order.
   package static let all = parse(LessonTexts.all.first { $0.path == "glossary.md" }?.text ?? "")
     .sorted { $0.word.lowercased() < $1.word.lowercased() }
 
-  /// Reads lines such as `- **term** [other, forms]: Definition.` under headings such as `## lesson-id`.
+  /// Parses lines such as `- **term** [other, forms]: Definition.`, grouped under `## lesson-id` headings.
   private static func parse(_ text: String) -> [Entry] {
     var entries: [Entry] = []
     var lesson = ""

@@ -1,41 +1,45 @@
 import LessonTexts
 
-/// The languages that the user prefers, best first, as tags such as `de-AT` and `de`.
+/// The user's preferred languages in priority order, as tags such as `de-AT` and `de`.
 package struct Languages: Hashable, Sendable {
   package let tags: [String]
 
-  /// Creates the preference for one language; nil if `tag` is not a language tag.
+  /// Creates a preference for one language, or returns nil if `tag` isn't a language tag.
   package init?(_ tag: String) {
     guard Languages.isTag(tag) else { return nil }
     tags = [tag]
   }
 
-  /// Reads the environment as gettext does. The first of `LC_ALL`, `LC_MESSAGES` and `LANG` names a language.
-  /// Unless that is C, `LANGUAGE` can replace it with a list that is separated by colons.
+  /// Reads the environment the way gettext does. The first nonempty variable among `LC_ALL`, `LC_MESSAGES`
+  /// and `LANG` selects the locale. Unless that's C, `LANGUAGE` can override it with a colon-separated list.
   package init(environment: [String: String]) {
-    let named = ["LC_ALL", "LC_MESSAGES", "LANG"].lazy.compactMap { environment[$0] }.first { !$0.isEmpty }
-    guard let locale = named, let own = Languages.tag(ofLocale: locale) else {
+    let localeName = ["LC_ALL", "LC_MESSAGES", "LANG"].lazy.compactMap { environment[$0] }.first {
+      !$0.isEmpty
+    }
+    guard let locale = localeName, let localeTag = Languages.tag(ofLocale: locale) else {
       tags = []
       return
     }
-    let more = (environment["LANGUAGE"] ?? "").split(separator: ":")
-    let wanted = more.compactMap { Languages.tag(ofLocale: String($0)) }
-    tags = wanted.isEmpty ? [own] : wanted
+    let languageList = (environment["LANGUAGE"] ?? "").split(separator: ":")
+    let overrides = languageList.compactMap { Languages.tag(ofLocale: String($0)) }
+    tags = overrides.isEmpty ? [localeTag] : overrides
   }
 
-  /// The tags as one text, such as `de-AT, de`.
+  /// The tags as a comma-separated list, such as `de-AT, de`.
   package var text: String { tags.joined(separator: ", ") }
 
-  /// English, and the languages of the built-in translations.
+  /// English, plus the languages of the built-in translations.
   package static let built: [String] = LessonTexts.all.compactMap { LessonFile.original(of: $0.path)?.lang }
     .reduce(into: ["en"]) { if !$0.contains($1) { $0.append($1) } }
 
-  /// Returns the language of the best translation; nil if the original suits the user as well or better.
+  /// Returns the language of the best translation, or nil if none suits the user better than the original.
   package func best(of translations: [String], original: String) -> String? {
     for tag in tags {
-      for wanted in [tag, Languages.base(tag)] {
-        if Languages.base(original) == wanted || original == wanted { return nil }
-        if let found = translations.first(where: { $0.lowercased() == wanted.lowercased() }) { return found }
+      for candidate in [tag, Languages.base(tag)] {
+        if Languages.base(original) == candidate || original == candidate { return nil }
+        if let match = translations.first(where: { $0.lowercased() == candidate.lowercased() }) {
+          return match
+        }
       }
     }
     return nil
@@ -49,6 +53,7 @@ package struct Languages: Hashable, Sendable {
     return isTag(String(tag)) ? String(tag) : nil
   }
 
-  /// Whether the text is a language of two or three letters, optionally with `-` and a region or script.
+  /// Whether `text` is a two- or three-letter language code, optionally followed by `-` and a region or
+  /// script.
   static func isTag(_ text: String) -> Bool { text.wholeMatch(of: #/[a-z]{2,3}(-[A-Za-z0-9]{2,4})?/#) != nil }
 }

@@ -2,8 +2,11 @@ import Engine
 import LessonTexts
 import Sessions
 
-/// Reads lesson files, either completely or only the front matter that a list of lessons needs.
+/// Reads lesson files, either in full or just their front matter.
 package enum LessonFile {
+  /// Reads and validates the lesson at `path`.
+  ///
+  /// - Throws: `.file` if it can't be read, or `.invalidLesson` if it has errors or is a translation.
   package static func read(_ path: String, systems: Catalog) throws(LessonFileError) -> Lesson {
     if let original = original(of: path)?.path {
       let message = "this is a translation; its lesson is \(shownPath(original))"
@@ -18,52 +21,53 @@ package enum LessonFile {
   package static func header(of path: String) throws(LessonFileError) -> Header {
     let source = LessonSource(headerOf: try text(of: path, isHead: true).lines)
     guard source.problems.isEmpty else { throw .lesson(path, source.problems) }
-    var matter = FrontMatter(source.frontMatter)
-    let header = matter.header()
-    guard let header, matter.problems.isEmpty else { throw .lesson(path, matter.problems) }
+    var frontMatter = FrontMatter(source.frontMatter)
+    let header = frontMatter.header()
+    guard let header, frontMatter.problems.isEmpty else { throw .lesson(path, frontMatter.problems) }
     return header
   }
 
-  /// Reads a lesson with the texts of a translation. `missing` names the texts that the translation lacks.
+  /// Reads a lesson and applies a translation. `missing` lists any untranslated text.
   package static func read(
     _ path: String, translation: String, systems: Catalog
   ) throws(LessonFileError) -> (lesson: Lesson, missing: [Diagnostic]) {
     let original = try text(of: path).text
-    let (parsed, faults) = LessonText.parse(original, systems: systems)
-    guard let parsed else { throw .lesson(path, faults) }
+    let (originalLesson, originalProblems) = LessonText.parse(original, systems: systems)
+    guard let originalLesson else { throw .lesson(path, originalProblems) }
     let (lesson, problems, missing) = LessonTranslation.apply(
-      try text(of: translation).text, to: parsed, original: original,
+      try text(of: translation).text, to: originalLesson, original: original,
       lang: self.original(of: translation)?.lang)
     guard let lesson else { throw .lesson(translation, problems) }
     return (lesson, missing)
   }
 
-  /// Reads the front matter of a lesson with the texts of a translation.
+  /// Reads a translation's front matter and applies it to the original header.
   static func header(
     translating original: Header, _ translation: String
   ) throws(LessonFileError) -> Header {
     let source = LessonSource(headerOf: try text(of: translation, isHead: true).lines)
     guard source.problems.isEmpty else { throw .lesson(translation, source.problems) }
-    var matter = FrontMatter(source.frontMatter)
-    let header = matter.header(translating: original, lang: self.original(of: translation)?.lang)
-    guard let header, matter.problems.isEmpty else { throw .lesson(translation, matter.problems) }
+    var frontMatter = FrontMatter(source.frontMatter)
+    let header = frontMatter.header(translating: original, lang: self.original(of: translation)?.lang)
+    guard let header, frontMatter.problems.isEmpty else { throw .lesson(translation, frontMatter.problems) }
     return header
   }
 
-  /// Returns the lesson and the language of a translation, by a name such as `x.de.md`; otherwise nil.
+  /// Given the path of a translation, such as `x.de.md`, returns the path of its original and its language.
+  /// Returns nil for any other path.
   package static func original(of path: String) -> (path: String, lang: String)? {
     guard path.hasSuffix(".md"), !path.hasSuffix(".lesson.md") else { return nil }
-    let stem = path.dropLast(3)
-    guard let dot = stem.lastIndex(of: "."), Languages.isTag(String(stem[stem.index(after: dot)...])) else {
-      return nil
-    }
-    return (String(stem[..<dot]) + ".lesson.md", String(stem[stem.index(after: dot)...]))
+    let stem = path.dropLast(".md".count)
+    guard let dot = stem.lastIndex(of: ".") else { return nil }
+    let lang = String(stem[stem.index(after: dot)...])
+    guard Languages.isTag(lang) else { return nil }
+    return (String(stem[..<dot]) + ".lesson.md", lang)
   }
 
-  /// The prefix in the paths of built-in lessons, such as `built-in:01-networks-and-messages/...`.
+  /// The path prefix of built-in lessons, as in `built-in:01-networks-and-messages/...`.
   static let builtInMark = "built-in:"
 
-  /// Reads a file or a built-in text. `isHead` reads only the beginning of a file.
+  /// Reads a file from disk or from the built-in lessons. `headOnly` reads just the start of a file on disk.
   static func text(of path: String, isHead: Bool = false) throws(LessonFileError) -> TextFile {
     do throws(TextFileError) {
       guard path.hasPrefix(builtInMark) else {
@@ -73,39 +77,43 @@ package enum LessonFile {
         throw .cannotOpen(path, reason: "no such built-in file")
       }
       return try TextFile(Array(text.utf8), path: path)
-    } catch { throw .file(error) }
+    } catch {
+      throw .file(error)
+    }
   }
 }
 
-/// The reason why a lesson file cannot be used. `lines` is the error message.
+/// An error loading a lesson or finding one of its steps.
 package enum LessonFileError: Error, Equatable, Sendable {
   case file(TextFileError)
-  /// The path of the file, and the errors in its text in the order of the lines.
+  /// The file's path, and its errors in line order.
   case lesson(String, [Diagnostic])
-  /// No lesson of the shelf has this id.
+  /// No lesson in the library has this id.
   case unknown(String, known: [String])
   /// The lesson has no step with this id or number.
   case unknownStep(String, known: [Step])
 
+  /// The error message, one line per element.
   package var lines: [String] {
     switch self {
     case .file(let error): return [error.description]
     case .lesson(let path, let problems): return problems.map { located(path, $0) }
-    case .unknown(let id, let known):
-      let list = known.isEmpty ? "there are none" : "`netsplit lessons` lists them"
-      return ["no lesson \(quotedForMessage(id))\(didYouMean(id, among: known)); \(list)"]
-    case .unknownStep(let name, let known):
-      let rows = known.enumerated().map { index, step in "  \(index + 1). \(step.id) (\(step.title))" }
+    case .unknown(let id, let ids):
+      let hint = ids.isEmpty ? "there are none" : "`netsplit lessons` lists them"
+      return ["no lesson \(quotedForMessage(id))\(didYouMean(id, among: ids)); \(hint)"]
+    case .unknownStep(let name, let steps):
+      let rows = steps.enumerated().map { index, step in "  \(index + 1). \(step.id) (\(step.title))" }
       return ["no step \(quotedForMessage(name)) in this lesson; use one of these numbers or ids:"] + rows
     }
   }
 
-  /// Whether the file could not be opened.
+  /// Whether the file couldn't be opened.
   package var isUnopened: Bool {
     if case .file(.cannotOpen) = self { true } else { false }
   }
 }
 
+/// The chapters of the course, numbered from 1.
 package enum Chapter {
   private static let all: [(title: String, topics: String)] = [
     ("Networks and messages", "timeouts, retries, idempotency"),
@@ -119,12 +127,14 @@ package enum Chapter {
     ("Security and heterogeneity", "TLS, Byzantine faults"),
     ("System design", "build your own"),
   ]
-  /// A few topics that people come looking for.
+
+  /// A few popular topics, for the welcome message.
   package static let highlights = "CAP, Raft, Kafka"
 
-  /// The title of a chapter, counted from 1; nil for a chapter that the course does not have.
+  /// Returns a chapter's title, or nil if there's no such chapter.
   package static func title(_ number: Int) -> String? { chapter(number)?.title }
-  /// The best-known topics of a chapter, short enough to follow its title in an 80-column menu.
+
+  /// Returns a chapter's best-known topics, short enough to follow its title in an 80-column menu.
   package static func topics(_ number: Int) -> String? { chapter(number)?.topics }
 
   private static func chapter(_ number: Int) -> (title: String, topics: String)? {

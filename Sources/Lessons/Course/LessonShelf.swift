@@ -3,15 +3,15 @@ import Engine
 import LessonTexts
 import Sessions
 
-/// The places where the program looks for lesson files.
+/// Where the program looks for lesson files.
 package struct LessonPlaces: Sendable {
-  /// The folder that the user named. If it is set, the lessons of the course come from no other place.
+  /// The folder given with `--lessons`. If set, it's the only place searched for the course.
   package var folder: String?
   package var environment: [String: String]
   package var workingFolder: String
-  /// The real path of the program.
+  /// The path of the executable, with symlinks resolved.
   package var executable: String?
-  /// Whether the built-in lessons are used if no folder has lessons.
+  /// Whether to fall back to the built-in lessons if no folder has any.
   package var hasBuiltIn: Bool
 
   package init(
@@ -25,7 +25,7 @@ package struct LessonPlaces: Sendable {
     self.hasBuiltIn = hasBuiltIn
   }
 
-  /// The places for the running program.
+  /// Returns the search paths for the running process.
   package static func current(folder: String? = nil) -> LessonPlaces {
     LessonPlaces(
       folder: folder, environment: ProcessInfo.processInfo.environment,
@@ -34,7 +34,7 @@ package struct LessonPlaces: Sendable {
       hasBuiltIn: true)
   }
 
-  /// The texts of `netsplit help files`: the folders of `candidates`, then the built-in lessons.
+  /// The search order as `netsplit help files` describes it: `candidates`, then the built-in lessons.
   package static let sentences = [
     "the folder given with `--lessons DIR`, which overrides the rest",
     "the folder in the NETSPLIT_LESSONS environment variable",
@@ -44,22 +44,22 @@ package struct LessonPlaces: Sendable {
     "the program itself, which contains the lessons of the course",
   ]
 
-  /// The folders that may hold the lessons of the course. Only the first one with a lesson is used.
+  /// The folders that might hold the course, in search order. Only the first that contains a lesson is used.
   var candidates: [String] {
     if let folder { return [folder] }
-    var out: [String] = []
-    if let named = environment["NETSPLIT_LESSONS"], !named.isEmpty { out.append(named) }
-    out.append(LessonPlaces.joined(workingFolder, "lessons"))
-    guard let executable else { return out }
-    let bin = FilePath(executable).removingLastComponent()
-    var ancestor = bin
+    var folders: [String] = []
+    if let override = environment["NETSPLIT_LESSONS"], !override.isEmpty { folders.append(override) }
+    folders.append(LessonPlaces.joined(workingFolder, "lessons"))
+    guard let executable else { return folders }
+    let executableFolder = FilePath(executable).removingLastComponent()
+    var ancestor = executableFolder
     repeat {
-      out.append(ancestor.appending("lessons").string)
+      folders.append(ancestor.appending("lessons").string)
     } while ancestor.removeLastComponent()
-    return out + [bin.removingLastComponent().appending("share/netsplit/lessons").string]
+    return folders + [executableFolder.removingLastComponent().appending("share/netsplit/lessons").string]
   }
 
-  /// The folder of the user's own lessons.
+  /// The folder for the user's own lessons.
   var own: String? { PersonalFolder.data.path(in: environment).map { $0 + "/lessons" } }
 
   static func joined(_ folder: String, _ name: String) -> String {
@@ -67,82 +67,87 @@ package struct LessonPlaces: Sendable {
   }
 }
 
-/// All available lessons: those of the course in their order, then the user's own.
+/// All available lessons: the course in order, followed by the user's own.
 ///
-/// The shelf reads only the front matter of each file. `lesson(_:)` reads a whole lesson.
+/// The library reads only the front matter of each file. Use `lesson(_:)` to load a whole lesson.
 package struct LessonShelf: Sendable {
+  /// A translation file and its language.
   package struct Translation: Equatable, Sendable {
     package let lang: String
     package let path: String
   }
+
+  /// A lesson file and its front matter.
   package struct Entry: Equatable, Sendable {
     package let path: String
-    /// The translations of this lesson.
     package let translations: [Translation]
-    /// The translation that the user reads; nil for the original.
+    /// The translation that best matches the user's languages, or nil to use the original.
     package let translation: Translation?
-    /// nil if the front matter cannot be read.
+    /// Nil if the front matter can't be read.
     package let header: Header?
     /// The first error in the front matter, as `file:line:column: message`.
     package let problem: String?
-    /// Whether the lesson is in the folder of the user's own lessons.
+    /// Whether this is one of the user's own lessons rather than part of the course.
     package let isOwn: Bool
     package var chapterTitle: String? { header.flatMap { Chapter.title($0.chapter) } }
   }
+
   package private(set) var entries: [Entry] = []
-  /// Other errors, such as a lesson whose id is already taken.
+  /// Errors that aren't recorded in an entry, such as a duplicate lesson id.
   package private(set) var problems: [String] = []
-  /// The folder with the lessons of the course; nil if no folder has any.
+  /// The folder that the course was loaded from, or nil if no folder has any lessons.
   package private(set) var folder: String?
   /// The systems that lessons can simulate.
   package let systems: Catalog
   private let places: LessonPlaces
   private let languages: Languages?
-  /// All folders in which the shelf looks for lessons.
+  /// Every folder on the search path.
   package let searched: [String]
 
-  /// The maximum depth of nested folders.
+  /// How many levels of subfolders to search.
   private static let depthLimit = 8
 
-  /// - Parameter languages: The user's languages; nil gives every lesson in its original language.
-  package init(_ places: LessonPlaces, systems: Catalog, languages: Languages? = nil) {
-    self.places = places
+  /// Finds the lessons and reads their front matter.
+  ///
+  /// - Parameter languages: The user's preferred languages, or nil to use each lesson's original language.
+  package init(_ searchPaths: LessonPlaces, systems: Catalog, languages: Languages? = nil) {
+    self.places = searchPaths
     self.systems = systems
     self.languages = languages
-    let own = places.own
-    searched = places.candidates + (own.map { [$0] } ?? [])
-    for candidate in places.candidates {
+    let userDirectory = searchPaths.own
+    searched = searchPaths.candidates + [userDirectory].compactMap(\.self)
+    for candidate in searchPaths.candidates {
       let files = LessonShelf.files(in: candidate)
-      if files.lessons.isEmpty, candidate == places.environment["NETSPLIT_LESSONS"] {
+      if files.lessons.isEmpty, candidate == searchPaths.environment["NETSPLIT_LESSONS"] {
         problems.append("NETSPLIT_LESSONS: no *.lesson.md under \(shownPath(candidate))")
       }
-      guard !files.lessons.isEmpty || places.folder != nil else { continue }
+      guard !files.lessons.isEmpty || searchPaths.folder != nil else { continue }
       folder = candidate
       add(files, isOwn: false)
       break
     }
-    if folder == nil, places.hasBuiltIn { add(LessonShelf.builtIn, isOwn: false) }
-    guard let own, own != folder else { return }
-    add(LessonShelf.files(in: own), isOwn: true)
+    if folder == nil, searchPaths.hasBuiltIn { add(LessonShelf.builtIn, isOwn: false) }
+    guard let userDirectory, userDirectory != folder else { return }
+    add(LessonShelf.files(in: userDirectory), isOwn: true)
   }
 
-  /// Returns the same lessons in other languages.
+  /// Returns the same library with different preferred languages.
   package func read(in languages: Languages) -> LessonShelf {
     LessonShelf(places, systems: systems, languages: languages)
   }
 
-  /// The current id of each renamed lesson, by its former id. An id that's in use again isn't included.
+  /// Maps the former id of each renamed lesson to its current one, omitting ids that have been reused.
   package var renamedIDs: [String: String] {
     let headers = entries.compactMap(\.header)
     var ids: [String: String] = [:]
     for header in headers {
-      guard let former = header.formerID, !headers.contains(where: { $0.id == former }) else { continue }
-      ids[former] = ids[former] ?? header.id
+      guard let formerID = header.formerID, !headers.contains(where: { $0.id == formerID }) else { continue }
+      ids[formerID] = ids[formerID] ?? header.id
     }
     return ids
   }
 
-  /// Reads and checks the lesson with this current or former id.
+  /// Reads and validates the lesson with this current or former id.
   package func lesson(_ id: String) throws(LessonFileError) -> Lesson {
     let current = entries.first { $0.header?.id == id }
     guard let entry = current ?? entries.first(where: { $0.header?.formerID == id }) else {
@@ -158,14 +163,14 @@ package struct LessonShelf: Sendable {
     for path in files.lessons {
       do {
         var header = try LessonFile.header(of: path)
-        if let first = entries.first(where: { $0.header?.id == header.id }) {
-          let message = "the lesson \"\(header.id)\" already exists in \(shownPath(first.path))"
+        if let duplicate = entries.first(where: { $0.header?.id == header.id }) {
+          let message = "the lesson \"\(header.id)\" already exists in \(shownPath(duplicate.path))"
           problems.append(located(path, Diagnostic(line: 1, column: 1, message)))
           continue
         }
         let translations = files.translations(of: path)
-        let best = languages?.best(of: translations.map(\.lang), original: header.lang)
-        let translation = translations.first { $0.lang == best }
+        let language = languages?.best(of: translations.map(\.lang), original: header.lang)
+        let translation = translations.first { $0.lang == language }
         if let translation { translate(&header, translation) }
         entries.append(
           Entry(
@@ -180,20 +185,22 @@ package struct LessonShelf: Sendable {
     }
   }
 
-  /// Translates the header. After an error the original stays, and the error is added to `problems`.
+  /// Translates the header. On failure, keeps the original and records the error in `problems`.
   private mutating func translate(_ header: inout Header, _ translation: Translation) {
-    do { header = try LessonFile.header(translating: header, translation.path) } catch {
+    do {
+      header = try LessonFile.header(translating: header, translation.path)
+    } catch {
       problems += error.lines.prefix(1)
     }
   }
 
-  // MARK: files
+  // MARK: Files
 
-  /// The paths of lessons in the order of the course, and the paths of their translations.
+  /// The paths of lessons in course order, along with their translations.
   private struct Files {
     private(set) var lessons: [String] = []
-    private var translated: [(original: String, Translation)] = []
-    /// The maximum number of lessons on one shelf, and of translations.
+    private var translated: [(original: String, translation: Translation)] = []
+    /// The maximum number of lessons, and separately of translations.
     private static let limit = 5_000
 
     mutating func add(_ path: String) {
@@ -202,12 +209,13 @@ package struct LessonShelf: Sendable {
         translated.append((original, Translation(lang: lang, path: path)))
       }
     }
+
     func translations(of lesson: String) -> [Translation] {
-      translated.filter { $0.original == lesson }.map(\.1)
+      translated.filter { $0.original == lesson }.map(\.translation)
     }
   }
 
-  /// Returns the paths of all lessons below a folder, each followed by its translations.
+  /// Returns the paths of all lessons under a folder, each followed by its translations.
   package static func texts(in folder: String) -> [String] {
     let files = files(in: folder)
     return files.lessons.flatMap { [$0] + files.translations(of: $0).map(\.path) }
@@ -215,40 +223,42 @@ package struct LessonShelf: Sendable {
 
   /// The built-in lessons and translations.
   private static var builtIn: Files {
-    let sorted = LessonTexts.all.map(\.path).sorted { first, second in
+    let paths = LessonTexts.all.map(\.path).sorted { first, second in
       let first = first.split(separator: "/")
       let second = second.split(separator: "/")
-      let parting = zip(first, second).first { $0 != $1 }
-      return parting.map { isBefore(String($0), String($1)) } ?? (first.count < second.count)
+      guard let (a, b) = zip(first, second).first(where: { $0 != $1 }) else {
+        return first.count < second.count
+      }
+      return isBefore(String(a), String(b))
     }
     var files = Files()
-    for path in sorted { files.add(LessonFile.builtInMark + path) }
+    for path in paths { files.add(LessonFile.builtInMark + path) }
     return files
   }
 
-  /// Returns the lessons and translations below a folder.
+  /// Returns the lessons and translations under a folder.
   private static func files(in folder: String) -> Files {
-    var found = Files()
-    collect(folder, depth: 0, into: &found)
-    return found
+    var files = Files()
+    collect(folder, depth: 0, into: &files)
+    return files
   }
 
-  private static func collect(_ folder: String, depth: Int, into found: inout Files) {
+  private static func collect(_ folder: String, depth: Int, into files: inout Files) {
     guard depth < depthLimit, let names = try? FileManager.default.contentsOfDirectory(atPath: folder) else {
       return
     }
     for name in names.sorted(by: isBefore) where !name.hasPrefix(".") {
       let path = LessonPlaces.joined(folder, name)
-      // Links to files are followed. Links to folders are not, because they could form a cycle.
+      // Follow symlinks to files, but not to folders, which could form a cycle.
       if kind(of: path) == .typeDirectory {
-        collect(path, depth: depth + 1, into: &found)
+        collect(path, depth: depth + 1, into: &files)
       } else if name.hasSuffix(".md"), FilePath(path).metadata?.isRegularFile == true {
-        found.add(path)
+        files.add(path)
       }
     }
   }
 
-  /// Whether the path is a folder or a link to one.
+  /// Whether the path is a folder or a symlink to one.
   package static func isFolder(_ path: String) -> Bool {
     kind(of: FilePath(path).resolvingSymlinks().string) == .typeDirectory
   }
@@ -257,7 +267,8 @@ package struct LessonShelf: Sendable {
     (try? FileManager.default.attributesOfItem(atPath: path))?[.type] as? FileAttributeType
   }
 
-  /// Orders file names by the number at their start, so that 2 comes before 10, and then by their bytes.
+  /// Orders file names by their leading number, so that 2 precedes 10, and then bytewise. Numbered names come
+  /// first.
   static func isBefore(_ a: String, _ b: String) -> Bool {
     let first = Int(a.prefix { $0.isASCII && $0.isNumber })
     let second = Int(b.prefix { $0.isASCII && $0.isNumber })

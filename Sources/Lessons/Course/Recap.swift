@@ -6,16 +6,16 @@ extension Step {
 }
 
 extension ReferenceCard {
-  /// The lesson's recap; nil if it has none.
+  /// Creates a card from the lesson's recap, or returns nil if it has none.
   package init?(recapOf lesson: Lesson) {
     let paragraphs = lesson.step(Step.recapID).map(Page.pages)?.flatMap(\.prose) ?? []
     guard !paragraphs.isEmpty else { return nil }
     self.init(title: lesson.header.title, lines: Self.lines(of: paragraphs) { $0.markup() })
   }
 
-  /// Lays out paragraphs, with blank lines between everything but list items and the line after a heading.
+  /// Lays out paragraphs with blank lines between them, except between list items and around headings.
   ///
-  /// - Parameter markup: returns the text of a paragraph that isn't a code block.
+  /// - Parameter markup: Returns the text of any paragraph other than a code block.
   package static func lines(of paragraphs: [Paragraph], markup: (Paragraph) -> String) -> [Line] {
     var lines: [Line] = []
     var previous = Paragraph.Role.heading

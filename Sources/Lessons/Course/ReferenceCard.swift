@@ -2,17 +2,18 @@ import Conditions
 import Engine
 import Sessions
 
-/// A summary of a finished lesson, made from its text: the start, the terms, the right answers with their
-/// reasons, the solutions of the goals, and the goals that are left to try.
+/// A summary of a finished lesson, generated from its text: the initial setup, the terms, the correct answers
+/// with their reasons, the goals with their solutions, and what else to try.
 package struct ReferenceCard: Equatable, Sendable {
   package enum Line: Equatable, Sendable {
     case heading(String)
     /// Prose, which may contain Markdown emphasis.
     case text(String)
     case item(String)
-    /// A command or a line of a code block, shown exactly as it is.
+    /// A command or a line of a code block, shown verbatim.
     case code(String)
   }
+
   package let title: String
   package private(set) var lines: [Line] = []
 
@@ -28,10 +29,10 @@ package struct ReferenceCard: Equatable, Sendable {
     addQuestions(lesson)
     addGoals(lesson)
     add("What if", lesson.blocks.compactMap { Self.contrast($0, lesson) })
-    let stretches = lesson.blocks.flatMap { block -> [Line] in
+    let stretchGoals = lesson.blocks.flatMap { block -> [Line] in
       if case .stretch(let goal) = block { goal.parts.map { .item($0.label) } } else { [] }
     }
-    add("Stretch goals", stretches)
+    add("Stretch goals", stretchGoals)
   }
 
   /// The card as paragraphs of plain text, with an empty paragraph before each heading.
@@ -47,31 +48,32 @@ package struct ReferenceCard: Equatable, Sendable {
       }
   }
 
-  private mutating func add(_ heading: String, _ new: [Line]) {
-    guard !new.isEmpty else { return }
+  private mutating func add(_ heading: String, _ sectionLines: [Line]) {
+    guard !sectionLines.isEmpty else { return }
     lines.append(.heading(heading))
-    lines += new
+    lines += sectionLines
   }
 
-  // MARK: Parts
+  // MARK: Sections
 
   private mutating func addStart(_ lesson: Lesson) {
     let scenario = lesson.scenario
     let system = scenario.system.schema.description
-    var new: [Line] = [.text("\(system.title): \(system.summary)")]
+    var sectionLines: [Line] = [.text("\(system.title): \(system.summary)")]
     let clients = scenario.roster.clients.map { "\($0.name) near \($0.near)" }
-    let who = clients.isEmpty ? "" : "; clients: \(clients.joined(separator: ", "))"
-    new.append(.text("Nodes: \(scenario.roster.nodes.joined(separator: ", "))\(who). Seed \(scenario.seed)."))
-    let text = CommandText(roster: scenario.roster)
-    new += scenario.script.map { .code(Self.line($0, text.print($0.content))) }
-    add("Start", new)
+    let clientList = clients.isEmpty ? "" : "; clients: \(clients.joined(separator: ", "))"
+    sectionLines.append(
+      .text("Nodes: \(scenario.roster.nodes.joined(separator: ", "))\(clientList). Seed \(scenario.seed)."))
+    let commandText = CommandText(roster: scenario.roster)
+    sectionLines += scenario.script.map { .code(Self.line($0, commandText.print($0.content))) }
+    add("Start", sectionLines)
   }
 
   private mutating func addTerms(_ lesson: Lesson) {
-    var seen: Set<String> = []
+    var seenTerms: Set<String> = []
     var entries: [(terms: [String], sentence: String)] = []
     for case .say(let paragraph) in lesson.blocks {
-      for (term, sentence) in paragraph.terms where seen.insert(term.lowercased()).inserted {
+      for (term, sentence) in paragraph.terms where seenTerms.insert(term.lowercased()).inserted {
         if entries.last?.sentence == sentence {
           entries[entries.count - 1].terms.append(term)
         } else {
@@ -86,9 +88,9 @@ package struct ReferenceCard: Equatable, Sendable {
     let questions = lesson.blocks.flatMap { block -> [Line] in
       switch block {
       case .predict(let question), .quiz(let question):
-        let right = question.options.filter(\.isRight)
+        let correctOptions = question.options.filter(\.isRight)
         return [.text(question.prompt)]
-          + right.map { .item("**\($0.text)**\($0.text.hasSuffix(".") ? "" : ".") \($0.reason)") }
+          + correctOptions.map { .item("**\($0.text)**\($0.text.hasSuffix(".") ? "" : ".") \($0.reason)") }
       default: return []
       }
     }
@@ -96,15 +98,15 @@ package struct ReferenceCard: Equatable, Sendable {
   }
 
   private mutating func addGoals(_ lesson: Lesson) {
-    var new: [Line] = []
+    var sectionLines: [Line] = []
     for case .goal(let goal) in lesson.blocks {
-      new += goal.parts.map { .item($0.label) }
+      sectionLines += goal.parts.map { .item($0.label) }
       let solutions = goal.id.map(lesson.solutions) ?? []
-      if !solutions.isEmpty { new.append(.text("One solution:")) }
+      if !solutions.isEmpty { sectionLines.append(.text("One solution:")) }
       let lines = solutions.map { Self.lines(of: $0, in: lesson) }
-      new += lines.joined(separator: ["reset step"]).map(Line.code)
+      sectionLines += lines.joined(separator: ["reset step"]).map(Line.code)
     }
-    add("Goals", new)
+    add("Goals", sectionLines)
   }
 
   private static func contrast(_ block: Block.Content, _ lesson: Lesson) -> Line? {
@@ -115,16 +117,17 @@ package struct ReferenceCard: Equatable, Sendable {
 
   /// Returns the commands of a solution, ordered by time.
   private static func lines(of solution: Solution, in lesson: Lesson) -> [String] {
-    let text = CommandText(roster: lesson.scenario.roster)
-    let all =
-      solution.script.commands.map { Timed($0.position, text.print($0.content)) }
+    let commandText = CommandText(roster: lesson.scenario.roster)
+    let commands =
+      solution.script.commands.map { Timed($0.position, commandText.print($0.content)) }
       + solution.views.map { Timed($0.position, Verbs.typed($0.content)) }
       + solution.claims.map { Timed($0.position, $0.content.text) }
       + solution.bookmarks.map { Timed($0.position, "bookmark \($0.content)") }
-    return sortedByPosition(all).map { line($0, $0.content) }
+    return sortedByPosition(commands).map { line($0, $0.content) }
   }
-  private static func line<T>(_ timed: Timed<T>, _ words: String) -> String {
-    timed.position == .start ? words : "\(timed.position.text) \(words)"
+
+  private static func line<T>(_ timed: Timed<T>, _ command: String) -> String {
+    timed.position == .start ? command : "\(timed.position.text) \(command)"
   }
 }
 
@@ -133,16 +136,17 @@ extension Lesson {
 }
 
 extension Paragraph {
-  /// The terms of this paragraph, each with its sentence. The sentence marks terms with `**`.
+  /// The terms in this paragraph, each with the sentence that contains it. Terms keep their `**` markup in
+  /// the sentence.
   var terms: [(term: String, sentence: String)] {
     var sentences = [""]
-    var places: [(term: String, sentence: Int)] = []
+    var occurrences: [(term: String, sentence: Int)] = []
     for span in spans {
       switch span {
       case .plain(let text):
         for character in text {
           let last = sentences.count - 1
-          // A full stop ends a sentence only if a blank follows it.
+          // Punctuation ends a sentence only if a space follows it.
           if character == " ", let end = sentences[last].last, ".?!".contains(end) {
             sentences.append("")
           } else {
@@ -150,13 +154,13 @@ extension Paragraph {
           }
         }
       case .term(let term):
-        places.append((term, sentences.count - 1))
+        occurrences.append((term, sentences.count - 1))
         sentences[sentences.count - 1] += "**\(term)**"
       case .code(let text): sentences[sentences.count - 1] += "`\(text)`"
       case .key(let text): sentences[sentences.count - 1] += "<kbd>\(text)</kbd>"
       case .live: sentences[sentences.count - 1] += "..."
       }
     }
-    return places.map { ($0.term, sentences[$0.sentence]) }
+    return occurrences.map { ($0.term, sentences[$0.sentence]) }
   }
 }

@@ -1,16 +1,17 @@
-/// A kind of fence in the lesson format. The parser and `netsplit help lesson` use this table.
+/// A kind of fenced block in the lesson format. The parser and `netsplit help lesson` both read `all`.
 package struct FenceKind: Sendable {
   package let name: String
-  /// The text after the three back quotes, and example lines for the content.
+  /// The info string that follows the opening backticks, such as `run NAME`.
   package let form: String
+  /// Example lines for the body.
   package let lines: [String]
   package let sentence: String
 
-  private init(_ name: String, _ form: String, _ lines: [String], _ sentence: String) {
+  private init(_ name: String, _ synopsis: String, _ exampleLines: [String], _ summary: String) {
     self.name = name
-    self.form = form
-    self.lines = lines
-    self.sentence = sentence
+    self.form = synopsis
+    self.lines = exampleLines
+    self.sentence = summary
   }
 
   package static let all = [
@@ -113,5 +114,6 @@ package struct FenceKind: Sendable {
         + "it reopens at the step that has this fence."),
     FenceKind("note", "note", ["any text"], "A comment that learners never see."),
   ]
+
   package static let names = all.map(\.name)
 }

@@ -1,107 +1,127 @@
 import Conditions
 import Engine
 
-/// Parses front matter with lines of the form `key: scalar` and `key: [a, b]`. Scalars are kept as text.
+/// Parses a lesson's front matter, whose lines have the form `key: scalar` or `key: [a, b]`.
 ///
-/// This is a small part of YAML, with quotes, comments and lists of `- item` lines. The library for all of it
-/// needs all of Foundation, which adds 40 MB to the program.
+/// This is a small subset of YAML that includes quotes, comments and `- item` lists. A full YAML library
+/// would pull in all of Foundation and add 40 MB to the executable.
 struct FrontMatter {
   private(set) var problems: [Diagnostic] = []
-  private var values: [(key: String, value: Value, place: SourceLocation)] = []
+  private var values: [(key: String, value: Value, location: SourceLocation)] = []
 
   private enum Value {
     case scalar(String), list([String])
   }
+
   private static let keys = [
     "id", "was", "title", "subtitle", "summary", "chapter", "needs", "minutes", "breaks", "concepts", "lang",
   ]
+
   private static let listKeys = ["needs", "breaks", "concepts"]
-  /// The maximum number of lines in the front matter.
   private static let lineLimit = 50
+  private static let maxLineLength = 1_000
 
   init(_ lines: [LessonSource.Line]) {
-    guard lines.count <= Self.lineLimit, lines.allSatisfy({ $0.text.count <= 1_000 }) else {
+    guard lines.count <= Self.lineLimit, lines.allSatisfy({ $0.text.count <= Self.maxLineLength }) else {
       report(
         SourceLocation(2, 1),
-        "the front matter has more than \(Self.lineLimit) lines or a line over 1000 characters")
+        "the front matter has more than \(Self.lineLimit) lines "
+          + "or a line over \(Self.maxLineLength) characters"
+      )
       return
     }
     var rest = lines.filter { !Self.uncommented($0.text).trimmed.isEmpty }[...]
     while let line = rest.popFirst() {
-      let more = rest.prefix { $0.text.indent > line.text.indent || $0.text.trimmed.hasPrefix("- ") }
-      rest = rest.dropFirst(more.count)
-      read(line, continuedBy: more.map { Self.uncommented($0.text).trimmed })
+      let continuationLines = rest.prefix {
+        $0.text.indent > line.text.indent || $0.text.trimmed.hasPrefix("- ")
+      }
+      rest = rest.dropFirst(continuationLines.count)
+      read(line, continuedBy: continuationLines.map { Self.uncommented($0.text).trimmed })
     }
   }
 
-  private mutating func report(_ place: SourceLocation, _ message: String) {
-    problems.append(Diagnostic(line: place.line, column: place.column, message))
+  private mutating func report(_ location: SourceLocation, _ message: String) {
+    problems.append(Diagnostic(line: location.line, column: location.column, message))
   }
 
-  private mutating func read(_ line: LessonSource.Line, continuedBy more: [String]) {
+  private mutating func read(_ line: LessonSource.Line, continuedBy continuationLines: [String]) {
     let text = Self.uncommented(line.text)
     let start = SourceLocation(line.number, text.indent + 1)
     guard let colon = text.firstIndex(of: ":"), !text[..<colon].trimmed.isEmpty else {
-      return report(start, "write each line of the front matter as key: value")
+      report(start, "write each line of the front matter as key: value")
+      return
     }
     let key = text[..<colon].trimmed
     let rest = text[colon...].dropFirst()
     guard Self.keys.contains(key) else {
-      let near = didYouMean(key, among: Self.keys)
+      let suggestion = didYouMean(key, among: Self.keys)
       let list = Self.keys.joined(separator: ", ")
-      return report(start, "unknown key \(quotedForMessage(key)); keys are \(list)\(near)")
+      report(start, "unknown key \(quotedForMessage(key)); keys are \(list)\(suggestion)")
+      return
     }
     if let first = values.first(where: { $0.key == key }) {
-      return report(SourceLocation(first.place.line, 1), "the key \"\(key)\" appears twice, first here")
+      report(SourceLocation(first.location.line, 1), "the key \"\(key)\" appears twice, first here")
+      return
     }
-    let place = SourceLocation(line.number, text.count - rest.count + rest.indent + 1)
-    let whole = ([rest.trimmed] + more).joined(separator: " ").trimmed
+    let location = SourceLocation(line.number, text.count - rest.count + rest.indent + 1)
+    let valueText = ([rest.trimmed] + continuationLines).joined(separator: " ").trimmed
     var items: [String]?
-    if whole.hasPrefix("["), whole.hasSuffix("]") {
-      items = Self.split(String(whole.dropFirst().dropLast()), at: ",").map(\.trimmed).filter { !$0.isEmpty }
-    } else if whole.hasPrefix("- "), rest.trimmed.isEmpty, more.allSatisfy({ $0.hasPrefix("- ") }) {
-      items = more.map { $0.dropFirst().trimmed }
+    if valueText.hasPrefix("["), valueText.hasSuffix("]") {
+      items = Self.split(String(valueText.dropFirst().dropLast()), at: ",").map(\.trimmed).filter {
+        !$0.isEmpty
+      }
+    } else if valueText.hasPrefix("- "), rest.trimmed.isEmpty,
+      continuationLines.allSatisfy({ $0.hasPrefix("- ") })
+    {
+      items = continuationLines.map { $0.dropFirst().trimmed }
     }
     guard Self.listKeys.contains(key) == (items != nil) else {
-      return report(place, "write \"\(key)\" as \(key): \(items == nil ? "[a, b]" : "value")")
+      report(location, "write \"\(key)\" as \(key): \(items == nil ? "[a, b]" : "value")")
+      return
     }
     guard items?.contains(where: { $0.hasPrefix("[") }) != true else {
-      return report(place, "\"\(key)\" must be a list of words: [a, b]")
+      report(location, "\"\(key)\" must be a list of words: [a, b]")
+      return
     }
-    values.append((key, items.map { .list($0.map(Self.unquoted)) } ?? .scalar(Self.unquoted(whole)), place))
+    let value: Value =
+      if let items { .list(items.map(Self.unquoted)) } else { .scalar(Self.unquoted(valueText)) }
+    values.append((key, value, location))
   }
 
   private static func uncommented(_ line: String) -> String {
     line.contains("#") ? String(split(" " + line, at: " #")[0].dropFirst()) : line
   }
-  /// Splits a text outside of quotes. A quote counts only where a value begins, so `Little's law` has none.
+
+  /// Splits `text` at separators outside of quotes. A quote only opens at the start of a value, so the
+  /// apostrophe in `Little's law` doesn't count.
   private static func split(_ text: String, at separator: String) -> [String] {
     if separator == ",", !text.contains("\""), !text.contains("'") {
       return text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
     var parts = [""]
     var rest = text[...]
-    var quote: Character?
-    var last: Character = ","
+    var openQuote: Character?
+    var lastNonSpace: Character = ","
     while let next = rest.first {
-      if quote == nil, rest.hasPrefix(separator) {
+      if openQuote == nil, rest.hasPrefix(separator) {
         parts.append("")
         rest = rest.dropFirst(separator.count)
-        last = ","
+        lastNonSpace = ","
         continue
       }
-      let isEscape = quote == "\"" && next == "\\" || quote == "'" && rest.hasPrefix("''")
-      if next == quote, !isEscape {
-        quote = nil
-      } else if quote == nil, "\"'".contains(next), ":,[-".contains(last) {
-        quote = next
+      let isEscape = (openQuote == "\"" && next == "\\") || (openQuote == "'" && rest.hasPrefix("''"))
+      if next == openQuote, !isEscape {
+        openQuote = nil
+      } else if openQuote == nil, "\"'".contains(next), ":,[-".contains(lastNonSpace) {
+        openQuote = next
       }
       parts[parts.count - 1] += rest.prefix(isEscape ? 2 : 1)
       rest = rest.dropFirst(isEscape ? 2 : 1)
-      if next != " " { last = next }
+      if next != " " { lastNonSpace = next }
     }
     return parts
   }
+
   private static func unquoted(_ text: String) -> String {
     if text.count >= 2, text.first == "'", text.last == "'" {
       return String(text.dropFirst().dropLast()).replacing("''", with: "'")
@@ -111,11 +131,12 @@ struct FrontMatter {
     return token.text
   }
 
-  /// Returns the header; nil if something is missing or wrong.
+  /// Returns the header, or nil if a required key is missing or a value is invalid. See `problems` for the
+  /// errors.
   mutating func header() -> Header? {
-    let isSound = problems.isEmpty
+    let isWellFormed = problems.isEmpty
     for key in ["id", "title", "chapter", "minutes"] where !values.contains(where: { $0.key == key }) {
-      if isSound { report(SourceLocation(1, 1), "the front matter has no \"\(key)\"") }
+      if isWellFormed { report(SourceLocation(1, 1), "the front matter has no \"\(key)\"") }
     }
     var header = Header(id: "", title: "", chapter: 0, minutes: 0)
     fill(&header)
@@ -123,32 +144,32 @@ struct FrontMatter {
   }
 
   private mutating func fill(_ header: inout Header) {
-    for (key, value, place) in values {
+    for (key, value, location) in values {
       switch (key, value) {
-      case ("id", .scalar(let text)): header.id = word(text, place)
-      case ("title", .scalar(let text)): header.title = line(text, key, limit: 80, place)
-      case ("subtitle", .scalar(let text)): header.subtitle = line(text, key, limit: 80, place)
-      case ("summary", .scalar(let text)): header.summary = line(text, key, limit: 240, place)
-      case ("was", .scalar(let text)): header.formerID = word(text, place)
-      case ("chapter", .scalar(let text)): header.chapter = number(text, 1...99, key, place)
-      case ("minutes", .scalar(let text)): header.minutes = number(text, 1...240, key, place)
-      case ("lang", .scalar(let text)): header.lang = word(text, place)
-      case ("needs", .list(let items)): header.needs = items.map { word($0, place) }
-      case ("breaks", .list(let items)): header.breaks = items.map { misconception($0, place) }
-      case ("concepts", .list(let items)): header.concepts = items.map { concept($0, place) }
-      default: report(place, "\"\(key)\" has the wrong form")
+      case ("id", .scalar(let text)): header.id = word(text, location)
+      case ("title", .scalar(let text)): header.title = line(text, key, limit: 80, location)
+      case ("subtitle", .scalar(let text)): header.subtitle = line(text, key, limit: 80, location)
+      case ("summary", .scalar(let text)): header.summary = line(text, key, limit: 240, location)
+      case ("was", .scalar(let text)): header.formerID = word(text, location)
+      case ("chapter", .scalar(let text)): header.chapter = number(text, 1...99, key, location)
+      case ("minutes", .scalar(let text)): header.minutes = number(text, 1...240, key, location)
+      case ("lang", .scalar(let text)): header.lang = word(text, location)
+      case ("needs", .list(let items)): header.needs = items.map { word($0, location) }
+      case ("breaks", .list(let items)): header.breaks = items.map { misconception($0, location) }
+      case ("concepts", .list(let items)): header.concepts = items.map { concept($0, location) }
+      default: report(location, "\"\(key)\" has the wrong form")
       }
     }
   }
 
   func has(_ key: String) -> Bool { values.contains { $0.key == key } }
 
-  /// Returns the original header with the title and language of a translation; nil if something is wrong.
+  /// Returns `original` with the translated text and language applied, or nil if the translation is invalid.
   ///
-  /// - Parameter lang: The language that the file's name contains; nil if there is none.
+  /// - Parameter lang: The language in the translation's file name, if any.
   mutating func header(translating original: Header, lang: String?) -> Header? {
-    let isSound = problems.isEmpty
-    for key in ["id", "lang"] where isSound && !has(key) {
+    let isWellFormed = problems.isEmpty
+    for key in ["id", "lang"] where isWellFormed && !has(key) {
       report(SourceLocation(1, 1), "the front matter has no \"\(key)\"")
     }
     var header = original
@@ -167,8 +188,9 @@ struct FrontMatter {
     return header
   }
 
+  /// Reports each key that a translation isn't allowed to change.
   private mutating func reportChange(of original: Header, _ expected: Header) {
-    for (key, value, place) in values {
+    for (key, value, location) in values {
       switch (key, value) {
       case ("id", .scalar(original.id)), ("title", _), ("subtitle", _), ("summary", _), ("concepts", _),
         ("was", .scalar(original.formerID ?? "")), ("needs", .list(original.needs)),
@@ -176,56 +198,57 @@ struct FrontMatter {
         ("minutes", .scalar("\(original.minutes)")):
         break
       case ("lang", .scalar(original.lang)):
-        report(place, "the original is already in \(original.lang)")
+        report(location, "the original is already in \(original.lang)")
       case ("lang", .scalar(expected.lang)): break
-      case ("lang", _): report(place, "the file name says that the language is \(expected.lang)")
-      case ("id", _): report(place, "this is the translation of \"\(original.id)\" and must use that id")
-      default: report(place, "\"\(key)\" differs from the original; leave it out")
+      case ("lang", _): report(location, "the file name says that the language is \(expected.lang)")
+      case ("id", _): report(location, "this is the translation of \"\(original.id)\" and must use that id")
+      default: report(location, "\"\(key)\" differs from the original; leave it out")
       }
     }
   }
 
-  private mutating func word(_ text: String, _ place: SourceLocation) -> String {
+  private mutating func word(_ text: String, _ location: SourceLocation) -> String {
     if !text.isIdentifier(dashes: true) {
-      report(place, "\(quotedForMessage(text)) is not an id (a letter, then letters, digits, -)")
+      report(location, "\(quotedForMessage(text)) is not an id (a letter, then letters, digits, -)")
     }
     return text
   }
 
-  private mutating func line(_ text: String, _ key: String, limit: Int, _ place: SourceLocation) -> String {
+  private mutating func line(_ text: String, _ key: String, limit: Int, _ location: SourceLocation) -> String
+  {
     let length = text.count
     if text.trimmed.isEmpty || length > limit || text.contains(where: \.isNewline) {
-      report(place, "a \(key) has 1 to \(limit) characters on one line, found \(length)")
+      report(location, "a \(key) has 1 to \(limit) characters on one line, found \(length)")
     }
     return text
   }
 
-  private mutating func concept(_ text: String, _ place: SourceLocation) -> String {
+  private mutating func concept(_ text: String, _ location: SourceLocation) -> String {
     if text.trimmed.isEmpty || text.count > 40 || text.contains(where: \.isNewline) {
-      report(place, "a concept has 1 to 40 characters, such as Lamport clock")
+      report(location, "a concept has 1 to 40 characters, such as Lamport clock")
     }
     return text
   }
 
   private mutating func number(
-    _ text: String, _ range: ClosedRange<Int>, _ key: String, _ place: SourceLocation
+    _ text: String, _ range: ClosedRange<Int>, _ key: String, _ location: SourceLocation
   )
     -> Int
   {
     guard let number = Int(text), range.contains(number) else {
-      let words = "\(range.lowerBound) to \(range.upperBound)"
-      report(place, "\"\(key)\" must be a number from \(words), found \(quotedForMessage(text))")
+      let rangeText = "\(range.lowerBound) to \(range.upperBound)"
+      report(location, "\"\(key)\" must be a number from \(rangeText), found \(quotedForMessage(text))")
       return 0
     }
     return number
   }
 
-  private mutating func misconception(_ text: String, _ place: SourceLocation) -> String {
+  private mutating func misconception(_ text: String, _ location: SourceLocation) -> String {
     if Misconception.text(text) == nil {
-      let last = Misconception.codes.last ?? ""
+      let lastCode = Misconception.codes.last ?? ""
       report(
-        place,
-        "\(quotedForMessage(text)) is not a misconception (M1 to \(last)); see `netsplit help lesson`")
+        location,
+        "\(quotedForMessage(text)) is not a misconception (M1 to \(lastCode)); see `netsplit help lesson`")
     }
     return text
   }

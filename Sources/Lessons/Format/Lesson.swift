@@ -2,20 +2,20 @@ import Conditions
 import Engine
 import Sessions
 
-/// A lesson without errors. All names are resolved, and all conditions are checked.
+/// A parsed and validated lesson, with all names resolved and all conditions type-checked.
 package struct Lesson: Equatable, Sendable {
   package var header: Header
   package var scenario: Scenario
-  /// The steps in the order of the file, which is the order of play unless a branch leads elsewhere.
+  /// The steps in file order. Learners see them in this order unless a branch jumps elsewhere.
   package var steps: [Step]
-  /// What it takes to pass; nil if getting to the end is enough.
+  /// The criteria for passing, or nil if reaching the end is enough.
   package var scorecard: Scorecard?
 
   package func step(_ id: String) -> Step? { steps.first { $0.id == id } }
 
-  /// Returns the step that a user names by its id, or by its number on screen, which counts from 1.
+  /// Returns the step with the given id or 1-based number.
   ///
-  /// - Throws: `LessonFileError.unknownStep`, which lists the steps.
+  /// - Throws: `LessonFileError.unknownStep`, which lists the valid steps.
   package func step(named name: String) throws(LessonFileError) -> Step {
     if let step = step(name) { return step }
     guard let number = Int(name), number >= 1, number <= steps.count else {
@@ -23,6 +23,7 @@ package struct Lesson: Equatable, Sendable {
     }
     return steps[number - 1]
   }
+
   /// Returns the goal or stretch goal with this id.
   package func goal(_ id: String) -> Goal? {
     for block in steps.flatMap(\.blocks) {
@@ -31,8 +32,11 @@ package struct Lesson: Equatable, Sendable {
     }
     return nil
   }
-  /// Returns the solution that reaches the goal: the last one, because earlier ones only bookmark runs.
+
+  /// Returns the solution that reaches the goal. That's the last one, since any earlier ones only bookmark
+  /// runs.
   package func solution(of goal: String) -> Solution? { solutions(of: goal).last }
+
   package func solutions(of goal: String) -> [Solution] {
     steps.flatMap(\.blocks).compactMap { block in
       if case .solution(let solution) = block.content, solution.goal == goal { solution } else { nil }
@@ -46,34 +50,34 @@ package struct Header: Equatable, Sendable {
   package var title: String
   package var chapter: Int
   package var minutes: Int
-  /// The hook that goes with the title, such as "Two leaders, and still no lost writes". It can be empty.
+  /// The hook shown with the title, such as "Two leaders, and still no lost writes". May be empty.
   package var subtitle = ""
-  /// What the learner will do, in a sentence or two. It can be empty.
+  /// What the learner will do, in a sentence or two. May be empty.
   package var summary = ""
   /// The id that the lesson used to have. Saved progress and recordings with that id still apply.
   package var formerID: String?
-  /// The ids of lessons that the learner should do first. This is advice, and never locks a lesson.
+  /// The ids of the lessons recommended first. They never lock this one.
   package var needs: [String] = []
   /// The codes of the misconceptions that the lesson corrects, such as `M4`.
   package var breaks: [String] = []
-  /// What the lesson teaches, by the names that books use: `Lamport clock`. People find lessons by them.
+  /// The standard terms that the lesson teaches, such as `Lamport clock`. They double as search keywords.
   package var concepts: [String] = []
   package var lang = "en"
 }
 
-/// A section of a lesson, which is shown as one or more pages.
+/// A `##` section of a lesson, shown as one or more pages.
 package struct Step: Equatable, Sendable {
-  /// The id must never change, because saved progress and translations refer to it.
+  /// A stable identifier. Saved progress and translations refer to it, so it must never change.
   package var id: String
   package var title: String
   package var line: Int
-  /// The blocks in the order of the file.
+  /// The blocks in file order.
   package var blocks: [Block]
   /// A hash of the step's source text. Moving the step within its file or translating it doesn't change it.
   var sourceHash: UInt64
 }
 
-/// One paragraph or fence, and the line where it begins.
+/// A paragraph or fence, with the line it starts on.
 package struct Block: Equatable, Sendable {
   package var line: Int
   package var content: Content
@@ -87,7 +91,7 @@ package struct Block: Equatable, Sendable {
 }
 
 extension Block.Content {
-  /// The question of a `predict` or `quiz`; nil for other blocks, which ignore a new one.
+  /// The question in a `predict` or `quiz` block, or nil for other blocks. Setting it on those has no effect.
   var question: Question? {
     get {
       switch self {
@@ -105,19 +109,20 @@ extension Block.Content {
   }
 }
 
-/// A paragraph of prose. Its spans mark terms, code and live values.
+/// A paragraph of prose, split into spans by its inline markup.
 package struct Paragraph: Equatable, Sendable {
   package enum Span: Equatable, Sendable {
     case plain(String)
-    /// A term that the lesson's reference card lists.
+    /// A term in bold, which also appears on the lesson's reference card.
     case term(String)
-    /// A command or name, as it is typed.
+    /// A command or name, exactly as it should be typed.
     case code(String)
     /// A key to press, written `<kbd>Space</kbd>`.
     case key(String)
-    /// A value of the simulation, which is read each time the paragraph is drawn.
+    /// A value from the simulation, re-evaluated each time the paragraph is drawn.
     case live(CheckedCondition)
   }
+
   package enum Role: Equatable, Sendable {
     case body
     /// The `try:` line of a `do` fence, which names the keys to press.
@@ -125,15 +130,16 @@ package struct Paragraph: Equatable, Sendable {
     /// Only the recap has headings, list items and code blocks. Each line of a code block is a `code` span.
     case heading, item, codeBlock
   }
+
   package var spans: [Span]
   package var wordCount: Int
   /// The goal or replay whose outcome the paragraph reports, from a leading `[after NAME]`.
   package var after: String?
   package var role = Role.body
 
-  /// The paragraph with its inline markup.
+  /// Returns the paragraph as text with inline markup.
   ///
-  /// - Parameter value: returns the text that replaces a live value.
+  /// - Parameter value: Returns the text to substitute for a live value.
   package func markup(value: (CheckedCondition) -> String = { _ in "..." }) -> String {
     spans.map { span in
       switch span {
@@ -151,24 +157,24 @@ package struct Paragraph: Equatable, Sendable {
   }
 }
 
-/// The content of the screen besides the diagram.
+/// What a `show` fence puts on the screen.
 package struct Layout: Equatable, Sendable {
-  /// The fields of nodes that their cards show.
+  /// The fields to show on each node's card.
   package var fields: [String] = []
-  /// False gives the cluster's place to the first panel; nil if it says nothing of that.
+  /// If false, the first panel replaces the cluster diagram. Nil leaves it unchanged.
   package var showsCluster: Bool?
   package var panels: [String] = []
-  /// What a panel shows, by the panel's name: a table, for bars also the column (`nodes balance`), and for a
-  /// curve two numbers of the run (`servers throughput`).
+  /// Each panel's arguments, keyed by panel name. Usually that's a table; `bars` also takes a column (`nodes
+  /// balance`), and `curve` takes two metrics (`servers throughput`).
   package var subjects: [String: String] = [:]
-  /// The columns of the table of runs.
+  /// The columns of the runs table.
   package var columns: [RunColumn] = []
-  /// The logical clock beside the events of the space-time diagram; nil leaves the choice to the learner.
+  /// The logical timestamps shown in the space-time diagram, or nil to let the learner choose.
   package var stamps: Stamps?
-  /// The events that the space-time diagram marks with a, b and so on. They count only in this step.
+  /// The events that the space-time diagram labels a, b and so on. They apply only to this step.
   package var events: [EventName] = []
   package static let mostEvents = 9
-  /// Who says whether the clients' answers fit together; nil leaves it to the program.
+  /// Who decides whether the clients' history is consistent. Defaults to the program.
   package var judge: Judge?
 
   /// The panels that a lesson may open.
@@ -177,77 +183,82 @@ package struct Layout: Equatable, Sendable {
     "runs", "curve", "matrix", "tape", "gantt", "bars", "deliveries", "settings",
   ]
 
-  /// Returns this layout after a later `show`, which replaces only what it contains, and always `events`.
+  /// Returns this layout updated by a later `show` fence, which overrides only what it mentions. `events` is
+  /// always replaced.
   func replaced(by later: Layout) -> Layout {
-    var out = self
-    if !later.fields.isEmpty { out.fields = later.fields }
-    if let showsCluster = later.showsCluster { out.showsCluster = showsCluster }
+    var layout = self
+    if !later.fields.isEmpty { layout.fields = later.fields }
+    if let showsCluster = later.showsCluster { layout.showsCluster = showsCluster }
     if !later.panels.isEmpty {
-      out.panels = later.panels
-      out.subjects = later.subjects
+      layout.panels = later.panels
+      layout.subjects = later.subjects
     }
-    if !later.columns.isEmpty { out.columns = later.columns }
-    if let stamps = later.stamps { out.stamps = stamps }
-    if let judge = later.judge { out.judge = judge }
-    out.events = later.events
-    return out
+    if !later.columns.isEmpty { layout.columns = later.columns }
+    if let stamps = later.stamps { layout.stamps = stamps }
+    if let judge = later.judge { layout.judge = judge }
+    layout.events = later.events
+    return layout
   }
 }
 
-/// A column of the table of runs, with its heading and the condition that is evaluated in each run.
+/// A column of the runs table: a heading, and an expression to evaluate in each run.
 package struct RunColumn: Equatable, Sendable {
   package var name: String
   package var condition: CheckedCondition
 }
 
-/// Who judges the clients' answers. The learner sees no verdict of the program before their own is right.
+/// Who decides whether a history is consistent. With `learner`, the checker's verdict stays hidden until they
+/// answer correctly.
 package enum Judge: String, CaseIterable, Hashable, Sendable { case learner, program }
 
-/// A run that plays by itself from the scenario's start and is then bookmarked under its name.
+/// A run that plays automatically from the start of the scenario and is then bookmarked under its name.
 package struct ScriptedRun: Equatable, Sendable {
   package var name: String
-  /// The commands of the run. It ends at the script's `until`, or else when the learner goes on.
+  /// The commands to play. The run ends at the script's `until`, or else when the learner moves on.
   package var script: Script
   /// The id of a goal whose solution is played instead of `script`.
   package var solutionOf: String?
 }
 
-/// A question with one right option, used as a prediction before a run or as a quiz.
+/// A multiple-choice question with one correct option, used as a prediction or a quiz.
 package struct Question: Equatable, Sendable {
   package struct Option: Equatable, Sendable {
     package var text: String
     package var isRight: Bool
     /// The feedback: why the option is right or wrong.
     package var reason: String
-    /// A condition that holds in the simulation exactly if the option is right.
+    /// A condition that holds in the simulation if and only if the option is correct.
     package var truth: CheckedCondition?
     package var line: Int
-    /// The place of the option in the lesson's text, from 1.
+    /// The option's 1-based position in the lesson file, before shuffling.
     package var number = 1
   }
-  /// A word, usually a number, and its replacement when the question returns for review.
+
+  /// A substitution of one word, usually a number, applied when the question comes up for review.
   package struct Swap: Equatable, Sendable {
     package var from: String
     package var to: String
   }
+
   package var id: String
   package var prompt: String
   package var options: [Option]
-  /// The variants for reviews. All swaps of one variant are applied together, so that the answer stays right.
+  /// Alternative versions for reviews. A variant's substitutions are applied together, so the answer stays
+  /// correct.
   package var variants: [[Swap]] = []
 }
 
-/// The commands that the learner may use in a step.
+/// A `do` fence: the commands that the learner may use, and how their run is set up.
 package struct Allowed: Equatable, Sendable {
-  /// The names of the allowed commands. An empty list allows all.
+  /// The names of the allowed commands. An empty list allows everything.
   package var commands: [String] = []
-  /// The name of a new run that begins at the scenario's start; nil continues the present run.
+  /// The name of a fresh run from the start of the scenario, or nil to continue the current run.
   package var reset: String?
-  /// A setting with which that run begins.
+  /// A `set` command to apply at the start of the fresh run.
   package var setting: Command?
-  /// Whether that run begins with the settings with which the run before it began.
+  /// Whether the fresh run inherits the previous run's initial settings.
   package var keepsSettings = false
-  /// Scripted commands that only that run has, such as a client's steady requests.
+  /// Scripted commands added to the fresh run only, such as a steady stream of client requests.
   package var workload: [Timed<Command>] = []
   /// Whether the clock is already running when the page opens.
   package var startsPlaying = false
@@ -256,70 +267,76 @@ package struct Allowed: Equatable, Sendable {
   package func permits(_ name: String) -> Bool {
     commands.isEmpty || commands.contains(name) || (name == "isolate" && commands.contains("partition"))
   }
-  /// Whether time stands still, because the learner only prepares a run.
+
+  /// Whether the clock stays stopped because the learner is only choosing settings.
   package var holdsTime: Bool { reset != nil && commands == ["set"] }
 }
 
-/// Waits until a condition holds.
+/// An `await` fence, which blocks the page until a condition holds.
 package struct Await: Equatable, Sendable {
+  /// How long to wait, and the id of the step to jump to after that.
   package struct Timeout: Equatable, Sendable {
     package var after: Duration
     package var step: String
   }
+
   package var condition: CheckedCondition
   package var timeout: Timeout?
 }
 
-/// A state that the learner must bring about in the simulation. All parts must hold at the same time.
+/// A state that the learner has to reach in the simulation. All parts must hold at the same time.
 package struct Goal: Equatable, Sendable {
   package struct Part: Equatable, Sendable {
     package var label: String
     package var condition: CheckedCondition
     package var line: Int
   }
-  /// nil for a stretch goal without an id.
+
+  /// Only a stretch goal may omit its id.
   package var id: String?
   package var parts: [Part]
-  /// The settings under which no faults can reach this goal.
+  /// Settings under which no sequence of faults can reach this goal.
   package var impossible: [ImpossibleUnder] = []
 }
 
-/// Pauses the run and shows a sentence when the condition first holds.
+/// A line of a `watch` fence, which pauses the run with a message the first time its condition holds.
 package struct Watch: Equatable, Sendable {
   package var label: String
   package var condition: CheckedCondition
   package var sentence: String
 }
 
-/// Hints that the learner gets one at a time.
+/// Hints that are revealed one at a time.
 package struct Hints: Equatable, Sendable {
-  /// The condition for offering the hints; nil offers them at any time.
+  /// When to offer the hints, or nil to offer them at any time.
   package var condition: CheckedCondition?
+  /// The hints, from the gentlest nudge to the most explicit.
   package var ladder: [String]
 }
 
-/// A possible next step. The first branch whose condition holds is taken.
+/// A conditional jump to another step. The first branch whose condition holds is taken.
 package struct Branch: Equatable, Sendable {
   package var condition: CheckedCondition
   package var step: String
 }
 
-/// A second run with the same scenario, seed and commands, but with one setting changed.
+/// A `contrast` fence: a replay with the same scenario, seed and commands, but one setting changed.
 package struct ReplayWithChange: Equatable, Sendable {
+  /// The name of the run to replay.
   package var original: String
   package var name: String
   package var command: Command
 }
 
-/// Commands that reach a goal from the scenario's start. A goal that reads bookmarked runs has one solution
-/// for each of those runs, and they are played one after the other.
+/// Commands that reach a goal from the start of the scenario. A goal that queries bookmarked runs has one
+/// solution per run, and they're played in order.
 package struct Solution: Equatable, Sendable {
   package var goal: String
   package var script: Script
-  /// Commands that change only the view. The line `2s node-view n3` becomes `node_view` at 2 s.
+  /// Commands that affect only the view. For example, `2s node-view n3` is stored as `node_view` at 2 s.
   package var views: [Timed<String>] = []
-  /// What the learner says of the run.
+  /// The claims that a learner would make about the run.
   package var claims: [Timed<Claim>] = []
-  /// The names under which the run is bookmarked, with their times.
+  /// When to bookmark the run, and under which names.
   package var bookmarks: [Timed<String>] = []
 }

@@ -1,32 +1,33 @@
 import Conditions
 
-/// The help text on writing lessons. It is made from the tables that the parser and the checker use.
+/// The text of `netsplit help lesson`. It's generated from the same tables that the parser and type checker
+/// use.
 package enum LessonHelp {
-  /// Returns the text in lines of at most `width` columns. Only a single long word can exceed the width.
+  /// Returns the help text with its prose wrapped to `width` columns. Long words aren't broken.
   package static func text(width: Int = 80) -> String {
-    var out = intro(width)
-    out += ["", "FENCES", ""]
+    var lines = intro(width)
+    lines += ["", "FENCES", ""]
     for fence in FenceKind.all {
-      out.append("```\(fence.form)")
-      out += fence.lines.map { "    \($0)" }
-      out += flowed(fence.sentence, indent: 2, width: width) + [""]
+      lines.append("```\(fence.form)")
+      lines += fence.lines.map { "    \($0)" }
+      lines += flowed(fence.sentence, indent: 2, width: width) + [""]
     }
-    out += ["CONDITIONS", ""]
-    out += flowed(conditions, indent: 0, width: width) + [""]
+    lines += ["CONDITIONS", ""]
+    lines += flowed(conditions, indent: 0, width: width) + [""]
     for group in ConditionWord.Group.allCases {
-      out += [group.rawValue, ""]
-      for word in ConditionWord.all where word.group == group {
-        out.append("  \(word.form)")
-        out += flowed(word.sentence, indent: 6, width: width)
-        out += ["      \(word.example)", ""]
+      lines += [group.rawValue, ""]
+      for keyword in ConditionWord.all where keyword.group == group {
+        lines.append("  \(keyword.form)")
+        lines += flowed(keyword.sentence, indent: 6, width: width)
+        lines += ["      \(keyword.example)", ""]
       }
     }
-    out += ["MISCONCEPTIONS", ""]
-    out += flowed(misconceptions, indent: 0, width: width) + [""]
-    for code in Misconception.codes { out.append("  \(code): \(Misconception.text(code) ?? "")") }
-    out += ["", "LIMITS", ""]
-    for sentence in LessonLimits.sentences { out += flowed(sentence, indent: 2, width: width) }
-    return out.joined(separator: "\n") + "\n"
+    lines += ["MISCONCEPTIONS", ""]
+    lines += flowed(misconceptions, indent: 0, width: width) + [""]
+    for code in Misconception.codes { lines.append("  \(code): \(Misconception.text(code) ?? "")") }
+    lines += ["", "LIMITS", ""]
+    for limit in LessonLimits.sentences { lines += flowed(limit, indent: 2, width: width) }
+    return lines.joined(separator: "\n") + "\n"
   }
 
   private static let conditions =
@@ -75,15 +76,15 @@ package enum LessonHelp {
       + paragraphs.map { flowed($0, indent: 0, width: width) }.joined(separator: [""])
   }
 
-  /// Wraps a text into indented lines. Marks of emphasis stay, because this help explains them.
+  /// Word-wraps text into indented lines. Markup is left intact, because this help explains it.
   private static func flowed(_ text: String, indent: Int, width: Int) -> [String] {
-    let edge = String(repeating: " ", count: indent)
+    let margin = String(repeating: " ", count: indent)
     var lines: [String] = []
-    var line = edge
+    var line = margin
     for word in text.split(separator: " ") {
       if line.count > indent, line.count + 1 + word.count > width {
         lines.append(line)
-        line = edge
+        line = margin
       }
       line += (line.count > indent ? " " : "") + word
     }

@@ -2,49 +2,57 @@ import Engine
 import Sessions
 
 extension Lesson {
-  /// Returns the scenario of the learner's own run in a step.
-  func scenario(for allowed: Allowed?, after earlier: Run? = nil) -> Scenario {
-    var out = scenario
-    if let earlier, allowed?.keepsSettings == true { out = scenario(withSettingsOf: earlier) }
-    out.script = sortedByPosition(out.script + (allowed?.workload ?? []))
-    return allowed?.setting.map(out.beginning) ?? out
+  /// Returns the scenario for the learner's own run.
+  ///
+  /// - Parameter previousRun: The run whose settings are inherited if the activity has `keep: settings`.
+  func scenario(for activity: Allowed?, after previousRun: Run? = nil) -> Scenario {
+    var result = scenario
+    if let previousRun, activity?.keepsSettings == true { result = scenario(withSettingsOf: previousRun) }
+    result.script = sortedByPosition(result.script + (activity?.workload ?? []))
+    guard let setting = activity?.setting else { return result }
+    return result.beginning(with: setting)
   }
+
   /// Returns the lesson's scenario with the settings that another run started with.
   package func scenario(withSettingsOf run: Run) -> Scenario {
-    var out = scenario
-    for timed in run.scenario.script + run.commands where timed.position.instant == .zero {
-      if case .set = timed.content { out = out.beginning(with: timed.content) }
+    var result = scenario
+    for command in run.scenario.script + run.commands where command.position.instant == .zero {
+      if case .set = command.content { result = result.beginning(with: command.content) }
     }
-    return out
+    return result
   }
-  /// Whether a step depends on what the learner has set in an earlier one.
+
+  /// Whether any step inherits settings that the learner chose in an earlier one.
   package var keepsSettings: Bool { steps.flatMap(Page.pages).contains { $0.allowed?.keepsSettings == true } }
-  /// Returns the scenario in which the learner reaches a goal.
-  func scenario(of goal: Goal, after earlier: Run? = nil) -> Scenario {
+
+  /// Returns the scenario in which the learner attempts a goal.
+  func scenario(of goal: Goal, after previousRun: Run? = nil) -> Scenario {
     for page in steps.lazy.flatMap(Page.pages) {
-      if case .goal(goal, _) = page.task { return scenario(for: page.allowed, after: earlier) }
+      if case .goal(goal, _) = page.task { return scenario(for: page.allowed, after: previousRun) }
     }
     return scenario
   }
 
   /// Returns the lesson's scenario with the commands of a scripted run added to its script.
   package func scenario(of run: ScriptedRun) -> Scenario {
-    var out = run.solutionOf.flatMap(goal).map { scenario(of: $0) } ?? scenario
-    out.script = sortedByPosition(out.script + script(of: run).commands)
-    return out
+    var result = scenario
+    if let goal = run.solutionOf.flatMap(goal) { result = scenario(of: goal) }
+    result.script = sortedByPosition(result.script + script(of: run).commands)
+    return result
   }
 
-  /// Returns the end of a scripted run: its `until`, or else 2 s after its last command.
+  /// Returns when a scripted run ends: at its `until`, or else 2 s after its last command, or else at 10 s.
   package func end(of run: ScriptedRun) -> Instant {
     let script = script(of: run)
-    let last = script.commands.last.map { $0.position.instant + .seconds(2) }
-    return run.script.until?.instant ?? script.until?.instant ?? last ?? Instant(microseconds: 10_000_000)
+    if let until = run.script.until ?? script.until { return until.instant }
+    guard let lastCommand = script.commands.last else { return Instant(microseconds: 10_000_000) }
+    return lastCommand.position.instant + .seconds(2)
   }
 
   private func script(of run: ScriptedRun) -> Script {
     run.solutionOf.flatMap { solution(of: $0)?.script } ?? run.script
   }
 
-  /// The questions of the lesson in the order of the file.
+  /// All predictions and quiz questions, in file order.
   var questions: [Question] { steps.flatMap(\.blocks).compactMap(\.content.question) }
 }

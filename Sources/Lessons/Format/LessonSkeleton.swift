@@ -1,23 +1,24 @@
 import Engine
 import Sessions
 
-/// The template of a new lesson about a system. It passes `netsplit check` and `netsplit prove` as it is, and
-/// the author replaces its sentences.
+/// Generates a starter lesson for a system. The result already passes `netsplit check` and `netsplit prove`,
+/// so an author can replace it piece by piece.
 package struct LessonSkeleton {
   private let id: String
   private let chapter: Int
   private let schema: Schema
   private let scenario: Scenario
-  /// The node that crashes. It is the last node, because the first one is often the leader.
+  /// The node that crashes. It's the last one, because the first is often the leader.
   private let victim: String
-  /// An operation of a client; nil if the system accepts none.
+  /// A sample client operation, or nil if the system accepts none.
   private let operation: String?
-  /// The ids of the two goals, which must differ from the names of nodes and clients.
+  /// The ids of the two goals, chosen so they don't collide with node or client names.
   private let goals: [String]
-  /// A command that sets a parameter to another value than its default; nil if there is none.
+  /// A command that changes one setting from its default, if there is one.
   private let change: String?
 
-  /// Whether a text is a valid lesson id: a letter, then letters, digits or `-`, at most 64 characters.
+  /// Whether `text` is a valid lesson id: a letter followed by letters, digits, `_` or `-`, up to 64
+  /// characters in all.
   package static func isID(_ text: String) -> Bool { text.isIdentifier(dashes: true) }
 
   package init(id: String, system: SystemEntry, chapter: Int = 1) {
@@ -26,35 +27,36 @@ package struct LessonSkeleton {
     self.chapter = chapter
     let description = schema.description
     let roster = schema.roster()
-    let text = CommandText(roster: roster, schema: schema)
+    let commandText = CommandText(roster: roster, schema: schema)
     scenario = Scenario(system: system, seed: 1, roster: roster)
     victim = description.nodes.last ?? ""
-    let isTaken = roster.names.contains("g1") || roster.names.contains("g2")
-    goals = isTaken ? ["goal1", "goal2"] : ["g1", "g2"]
-    let asker = description.clients.first?.name ?? description.nodes.first
-    operation = asker.flatMap { asker in
-      description.examples.lazy.map { "op \(asker) \($0)" }.first { (try? text.parse($0)) != nil }
+    let hasCollision = roster.names.contains("g1") || roster.names.contains("g2")
+    goals = hasCollision ? ["goal1", "goal2"] : ["g1", "g2"]
+    let sender = description.clients.first?.name ?? description.nodes.first
+    operation = sender.flatMap { sender in
+      description.examples.lazy.map { "op \(sender) \($0)" }.first { (try? commandText.parse($0)) != nil }
     }
-    change = Self.changes(of: schema).first { (try? text.parse($0)) != nil }
+    change = Self.changes(of: schema).first { (try? commandText.parse($0)) != nil }
   }
 
-  /// Returns commands that change a parameter: first those for named values, then switches, then numbers.
+  /// Returns candidate commands that change a setting: symbols first, then Booleans, then numbers.
   private static func changes(of schema: Schema) -> [String] {
-    var named: [String] = []
-    var switched: [String] = []
-    var sized: [String] = []
+    var symbolChanges: [String] = []
+    var booleanChanges: [String] = []
+    var numericChanges: [String] = []
     for parameter in schema.parameters where !parameter.isNodeCount {
-      let set = "set \(parameter.name) "
+      let prefix = "set \(parameter.name) "
       switch (parameter.type, parameter.value) {
       case (.symbol(let words), .text(let value)):
-        named += words.filter { $0 != value }.map { set + $0 }
-      case (.bool, .bool(let value)): switched.append(set + (value ? "off" : "on"))
-      case (.int, .int(let value)): sized += [value * 2, value / 2, value + 1].map { "\(set)\($0)" }
-      case (.time, .time(let value)): sized += [value * 2, value / 2].map { "\(set)\($0.text)" }
+        symbolChanges += words.filter { $0 != value }.map { prefix + $0 }
+      case (.bool, .bool(let value)): booleanChanges.append(prefix + (value ? "off" : "on"))
+      case (.int, .int(let value)):
+        numericChanges += [value * 2, value / 2, value + 1].map { "\(prefix)\($0)" }
+      case (.time, .time(let value)): numericChanges += [value * 2, value / 2].map { "\(prefix)\($0.text)" }
       default: break
       }
     }
-    return named + switched + sized
+    return symbolChanges + booleanChanges + numericChanges
   }
 
   /// The text of the lesson file.
@@ -146,19 +148,19 @@ package struct LessonSkeleton {
   }
 
   private var act: String {
-    let asks = operation.map { _ in "\nSend a request: any(ops)" } ?? ""
+    let requestGoal = operation == nil ? "" : "\nSend a request: any(ops)"
     return """
       ## break · Your turn
       Now cause the same failure yourself.
 
       ```do
       try: Press a number to select a node, then <kbd>c</kbd> to crash it.
-      allow: crash restart\(operation.map { _ in " op" } ?? "") play pause step step_back seek select
+      allow: crash restart\(operation == nil ? "" : " op") play pause step step_back seek select
       reset: mine
       ```
       ```goal \(goals[0])
       Crash a node: did(crash)
-      Leave it down: any(nodes where not up)\(asks)
+      Leave it down: any(nodes where not up)\(requestGoal)
       ```
       ```hint
       when: tries >= 2 or idle >= 90s

@@ -1,30 +1,35 @@
 import Engine
 
-/// The parts of a lesson file before their content is parsed: front matter, steps, paragraphs and fences.
+/// A lesson file split into front matter, steps, paragraphs and fences, whose contents haven't been parsed
+/// yet.
 struct LessonSource {
   struct Line: Equatable, Sendable {
     let number: Int
     let text: String
 
-    /// The line with a leading marker blanked out, so that columns stay right; nil if it has no such marker.
+    /// Returns the line with `marker` replaced by spaces, which preserves column numbers, or nil if the line
+    /// doesn't start with it.
     func removingPrefix(_ marker: String) -> Line? {
       guard text.dropFirst(text.indent).hasPrefix(marker) else { return nil }
       let end = text.indent + marker.count
       return Line(number: number, text: String(repeating: " ", count: end) + text.dropFirst(end))
     }
   }
+
   struct Fence {
-    /// The words of the info string and their columns; the first is the verb.
+    /// The words of the info string, with their columns. The first is the fence's kind.
     let words: [(text: String, column: Int)]
     let line: Int
     let lines: [Line]
     var verb: String { words.first?.text ?? "" }
     var id: String? { words.count > 1 ? words[1].text : nil }
   }
+
   enum Part {
     case paragraph([Line], Paragraph.Role)
     case fence(Fence)
   }
+
   struct Step {
     let id: String
     let title: String
@@ -41,11 +46,12 @@ struct LessonSource {
       return Digest(lines: [title] + lines).bits
     }
   }
+
   private(set) var frontMatter: [Line] = []
   private(set) var steps: [Step] = []
   private(set) var problems: [Diagnostic] = []
 
-  /// The maximum number of errors that are reported for one file.
+  /// The maximum number of errors reported for one file.
   static let problemLimit = 100
 
   init(_ text: String) {
@@ -61,7 +67,7 @@ struct LessonSource {
     if problems.isEmpty { readSteps(&rest) }
   }
 
-  /// Reads only the front matter, which is all that a list of lessons needs.
+  /// Reads only the front matter, which is enough to list the lesson.
   init(headerOf lines: [String]) {
     let end = lines.dropFirst().firstIndex { $0.trimmed == "---" } ?? lines.count
     var rest = lines.prefix(end + 1).enumerated().map { Line(number: $0 + 1, text: $1) }[...]
@@ -75,15 +81,15 @@ struct LessonSource {
   }
 
   private static func lines(of text: String) -> [Line] {
-    var out: [Line] = []
-    for piece in text.utf8.split(separator: 0x0A, omittingEmptySubsequences: false) {
-      let bytes = piece.last == 0x0D ? piece.dropLast() : piece
-      out.append(Line(number: out.count + 1, text: String(decoding: bytes, as: UTF8.self)))
+    var lines: [Line] = []
+    for rawLine in text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
+      let bytes = rawLine.last == UInt8(ascii: "\r") ? rawLine.dropLast() : rawLine
+      lines.append(Line(number: lines.count + 1, text: String(decoding: bytes, as: UTF8.self)))
     }
-    return out
+    return lines
   }
 
-  /// Reports control characters, because they could disturb the terminal that shows the text.
+  /// Reports control characters, which could corrupt the terminal when the text is displayed.
   private mutating func reportUnseen(_ lines: [Line]) {
     for line in lines {
       for (index, scalar) in line.text.unicodeScalars.enumerated() {
@@ -112,22 +118,26 @@ struct LessonSource {
 
   private mutating func readSteps(_ lines: inout ArraySlice<Line>) {
     var paragraph: [Line] = []
-    var hasComplained = false
+    var hasReportedPreamble = false
     while let line = lines.popFirst() {
       let isFence = line.text.hasPrefix("```")
       let isHeading = line.text.hasPrefix("#")
-      if isFence || isHeading || line.text.trimmed.isEmpty || isInRecap && line.text.hasPrefix("- ") {
+      if isFence || isHeading || line.text.trimmed.isEmpty || (isInRecap && line.text.hasPrefix("- ")) {
         addProse(paragraph)
         paragraph = []
       }
       if isFence {
-        if let fence = fence(line, &lines) { add(fence, &hasComplained) }
+        if let fence = fence(line, &lines) { add(fence, &hasReportedPreamble) }
       } else if isInRecap, let heading = line.removingPrefix("### ") {
         add([heading], as: .heading)
       } else if isHeading {
         addStep(line)
       } else if !line.text.trimmed.isEmpty {
-        if steps.isEmpty { complainBeforeSteps(line.number, &hasComplained) } else { paragraph.append(line) }
+        if steps.isEmpty {
+          complainBeforeSteps(line.number, &hasReportedPreamble)
+        } else {
+          paragraph.append(line)
+        }
       }
     }
     addProse(paragraph)
@@ -136,21 +146,27 @@ struct LessonSource {
 
   private var isInRecap: Bool { steps.last?.id == Lessons.Step.recapID }
 
-  private mutating func complainBeforeSteps(_ line: Int, _ hasComplained: inout Bool) {
-    if !hasComplained { report(line, 1, "text before the first step: begin with ## id · Title") }
-    hasComplained = true
+  private mutating func complainBeforeSteps(_ line: Int, _ hasReportedPreamble: inout Bool) {
+    if !hasReportedPreamble { report(line, 1, "text before the first step: begin with ## id · Title") }
+    hasReportedPreamble = true
   }
 
   /// Adds a fence. A recap's code block and the `try:` line of a `do` fence are prose, so they become
   /// paragraphs.
-  private mutating func add(_ fence: Fence, _ hasComplained: inout Bool) {
-    guard !steps.isEmpty else { return complainBeforeSteps(fence.line, &hasComplained) }
-    if isInRecap, fence.verb == "text" { return add(fence.lines, as: .codeBlock) }
+  private mutating func add(_ fence: Fence, _ hasReportedPreamble: inout Bool) {
+    guard !steps.isEmpty else {
+      complainBeforeSteps(fence.line, &hasReportedPreamble)
+      return
+    }
+    if isInRecap, fence.verb == "text" {
+      add(fence.lines, as: .codeBlock)
+      return
+    }
     var lines = fence.lines
     if fence.verb == "do" {
       let instructions = lines.compactMap { $0.removingPrefix("try:") }
-      if let extra = instructions.dropFirst().first {
-        report(extra.number, 1, "a do fence has one try: line")
+      if let duplicate = instructions.dropFirst().first {
+        report(duplicate.number, 1, "a do fence has one try: line")
       }
       add(instructions, as: .instruction)
       lines.removeAll { $0.removingPrefix("try:") != nil }
@@ -159,8 +175,11 @@ struct LessonSource {
   }
 
   private mutating func addProse(_ lines: [Line]) {
-    guard isInRecap, let first = lines.first?.removingPrefix("- ") else { return add(lines, as: .body) }
-    add([first] + lines.dropFirst(), as: .item)
+    if isInRecap, let first = lines.first?.removingPrefix("- ") {
+      add([first] + lines.dropFirst(), as: .item)
+    } else {
+      add(lines, as: .body)
+    }
   }
 
   private mutating func add(_ paragraph: [Line], as role: Paragraph.Role) {
@@ -192,8 +211,8 @@ struct LessonSource {
         line.number, column, "\(quotedForMessage(id)) is not an id (a letter, then letters, digits, -)")
       return
     }
-    if let earlier = steps.first(where: { $0.id == id }) {
-      report(line.number, column, "the step \"\(id)\" already exists on line \(earlier.line)")
+    if let duplicate = steps.first(where: { $0.id == id }) {
+      report(line.number, column, "the step \"\(id)\" already exists on line \(duplicate.line)")
     }
     guard steps.count < LessonLimits.steps else {
       let message = "more than \(LessonLimits.steps) steps"
@@ -203,8 +222,9 @@ struct LessonSource {
     steps.append(Step(id: id, title: pieces[1].trimmed, line: line.number))
   }
 
+  /// Consumes the body and closing line of the fence that `opening` starts.
   private mutating func fence(_ opening: Line, _ lines: inout ArraySlice<Line>) -> Fence? {
-    let ticks = opening.text.prefix { $0 == "`" }.count
+    let fenceLength = opening.text.prefix { $0 == "`" }.count
     let words = opening.text.words.compactMap { word -> (text: String, column: Int)? in
       let body = word.text.drop { $0 == "`" }
       return body.isEmpty ? nil : (String(body), word.column + word.text.count - body.count)
@@ -212,56 +232,55 @@ struct LessonSource {
     var body: [Line] = []
     while let line = lines.first {
       let text = line.text.trimmed
-      let mark = text.prefix { $0 == "`" }.count
-      // The next fence or step begins here, so this fence is not closed.
-      if mark >= 3, mark <= ticks, mark < text.count { break }
+      let backtickCount = text.prefix { $0 == "`" }.count
+      // Another fence or step starts here, so this fence was never closed.
+      if backtickCount >= 3, backtickCount <= fenceLength, backtickCount < text.count { break }
       if line.text.hasPrefix("## "), line.text.contains("·") { break }
       lines.removeFirst()
-      if text.count >= ticks, text.allSatisfy({ $0 == "`" }) {
+      if text.count >= fenceLength, text.allSatisfy({ $0 == "`" }) {
         return Fence(words: words, line: opening.number, lines: body)
       }
       body.append(line)
     }
-    report(opening.number, 1, "this fence has no closing \(String(repeating: "`", count: ticks))")
+    report(opening.number, 1, "this fence has no closing \(String(repeating: "`", count: fenceLength))")
     return lines.isEmpty ? nil : Fence(words: words, line: opening.number, lines: body)
   }
 }
 
 extension StringProtocol {
-  /// The text without blanks at both ends.
+  /// The text without leading or trailing spaces and tabs.
   var trimmed: String {
-    let front = drop { $0 == " " || $0 == "\t" }
-    var text = String(front)
+    var text = String(dropFirst(indent))
     while text.last == " " || text.last == "\t" { text.removeLast() }
     return text
   }
 
-  /// The number of blanks at the front.
+  /// The number of leading spaces and tabs.
   var indent: Int { prefix { $0 == " " || $0 == "\t" }.count }
 
-  /// The words between blanks, each with its column, counted from 1.
+  /// The words separated by spaces or tabs, each with its 1-based column.
   var words: [(text: String, column: Int)] {
-    var out: [(text: String, column: Int)] = []
+    var words: [(text: String, column: Int)] = []
     var word = ""
     for (offset, character) in self.enumerated() {
       if character == " " || character == "\t" {
-        if !word.isEmpty { out.append((word, offset + 1 - word.count)) }
+        if !word.isEmpty { words.append((word, offset + 1 - word.count)) }
         word = ""
       } else {
         word.append(character)
       }
     }
-    if !word.isEmpty { out.append((word, count + 1 - word.count)) }
-    return out
+    if !word.isEmpty { words.append((word, count + 1 - word.count)) }
+    return words
   }
 
-  /// Whether the text is a letter, then letters, digits and `_`, and at most 64 characters long. `dashes`
-  /// also allows `-`.
+  /// Whether the text is an ASCII letter followed by letters, digits or `_`, up to 64 characters in all. If
+  /// `allowingDashes` is true, `-` is accepted too.
   func isIdentifier(dashes: Bool) -> Bool {
     guard let first, count <= 64, first.isASCII, first.isLetter else { return false }
     return allSatisfy { character in
-      character.isASCII && (character.isLetter || character.isNumber)
-        || character == "_" || dashes && character == "-"
+      let isAlphanumeric = character.isASCII && (character.isLetter || character.isNumber)
+      return isAlphanumeric || character == "_" || (dashes && character == "-")
     }
   }
 }

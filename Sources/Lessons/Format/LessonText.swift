@@ -2,18 +2,18 @@ import Conditions
 import Engine
 import Sessions
 
-/// Parses a lesson and makes all checks that need no simulation.
+/// Parses a lesson and runs every check that doesn't require a simulation.
 package enum LessonText {
-  /// Returns the lesson, or nil and all errors in the order of the file.
+  /// Returns the lesson, or nil along with its errors in file order.
   package static func parse(
     _ text: String, systems: Catalog
   ) -> (lesson: Lesson?, problems: [Diagnostic]) {
     let source = LessonSource(text)
     var reader = LessonReader(source)
     guard source.problems.isEmpty || !source.steps.isEmpty else { return (nil, source.problems) }
-    var matter = FrontMatter(source.frontMatter)
-    let header = matter.header()
-    reader.report(matter.problems)
+    var frontMatter = FrontMatter(source.frontMatter)
+    let header = frontMatter.header()
+    reader.report(frontMatter.problems)
     reader.readScenario(systems)
     reader.collectNames()
     let steps = reader.readSteps()
@@ -25,24 +25,26 @@ package enum LessonText {
   }
 }
 
-/// Converts the parts of a lesson file to steps, and collects the errors.
+/// Builds the steps of a lesson from a `LessonSource`, collecting errors along the way.
 struct LessonReader {
   private let source: LessonSource
   private(set) var problems: [Diagnostic]
   private(set) var scenario: Scenario?
-  /// The names that conditions may use; nil after an error in the scenario, when they are only parsed.
+  /// The names that conditions can use. Nil if the scenario is invalid, in which case conditions are parsed
+  /// but not type-checked.
   private(set) var scope: ConditionScope?
   private(set) var commands: CommandText?
-  /// The ids of all goals and solutions in the lesson.
+  /// The ids of all goals in the lesson.
   private(set) var goals: [String] = []
+  /// The goal id of each solution in the lesson.
   private(set) var solutions: [String] = []
   /// The names of all runs in the lesson, each with the index of the step that creates it.
   private var runs: [(name: String, step: Int)] = []
-  /// The index of the step that is being read.
+  /// The index of the step being read.
   private(set) var stepIndex = 0
-  /// The ids of the goals that have been read so far.
+  /// The ids of the goals read so far.
   var goalsSoFar: [String] = []
-  /// The goals, stretch goals and replays that have been read so far, which `[after NAME]` can name.
+  /// The goals, stretch goals and replays read so far, which `[after NAME]` can refer to.
   private(set) var tasksSoFar: [String] = []
   private(set) var gradedBy: Scorecard?
 
@@ -55,12 +57,14 @@ struct LessonReader {
     Array(problems.sorted { ($0.line, $0.column) < ($1.line, $1.column) }.prefix(LessonSource.problemLimit))
   }
 
-  mutating func report(_ all: [Diagnostic]) { problems += all }
+  mutating func report(_ diagnostics: [Diagnostic]) { problems += diagnostics }
+
   mutating func report(_ line: Int, _ column: Int, _ message: String) {
     problems.append(Diagnostic(line: line, column: column, message))
   }
-  mutating func report(_ place: SourceLocation, _ message: String) {
-    report(place.line, place.column, message)
+
+  mutating func report(_ location: SourceLocation, _ message: String) {
+    report(location.line, location.column, message)
   }
 
   var stepIDs: [String] { source.steps.map(\.id) }
@@ -74,29 +78,29 @@ struct LessonReader {
     }
   }
 
-  // MARK: the scenario
+  // MARK: Scenario
 
   mutating func readScenario(_ systems: Catalog) {
-    let all = fences.map(\.fence).filter { $0.verb == "scenario" }
-    guard let fence = all.first else {
+    let scenarioFences = fences.map(\.fence).filter { $0.verb == "scenario" }
+    guard let fence = scenarioFences.first else {
       report(1, 1, "a lesson needs a scenario: a fence that begins with system and its name")
       return
     }
-    for other in all.dropFirst() {
-      report(other.line, 1, "a lesson has one scenario; the first is on line \(fence.line)")
+    for duplicate in scenarioFences.dropFirst() {
+      report(duplicate.line, 1, "a lesson has one scenario; the first is on line \(fence.line)")
     }
     var reader = ScenarioReader(systems: systems)
-    let before = problems.count
+    let problemCount = problems.count
     for line in fence.lines {
       do {
         try reader.read(line.text, line: line.number)
       } catch {
         problems.append(error)
-        // Without a valid system, every other line would cause an error as well.
+        // Without a valid system, every remaining line would fail too.
         if line.text.words.first?.text == "system" { return }
       }
     }
-    guard problems.count == before else { return }
+    guard problems.count == problemCount else { return }
     do {
       let scenario = try reader.finish()
       self.scenario = scenario
@@ -108,40 +112,41 @@ struct LessonReader {
     }
   }
 
-  // MARK: names
+  // MARK: Names
 
-  /// Collects the names of all goals, questions and runs, because a condition may use one that comes later.
+  /// Collects the names of all goals, questions and runs up front, because conditions can refer to later
+  /// ones.
   mutating func collectNames() {
     var questions: [String] = []
     for (fence, step) in fences {
-      let place = SourceLocation(fence.line, fence.words.count > 1 ? fence.words[1].column : 1)
+      let location = SourceLocation(fence.line, fence.words.count > 1 ? fence.words[1].column : 1)
       switch fence.verb {
       case "goal", "stretch":
-        guard let id = checkedID(fence, place, dashes: false, isNeeded: fence.verb == "goal") else {
+        guard let id = checkedID(fence, location, dashes: false, isNeeded: fence.verb == "goal") else {
           continue
         }
-        if goals.contains(id) { report(place, "the goal \"\(id)\" already exists") }
-        checkIsFree(id, place)
+        if goals.contains(id) { report(location, "the goal \"\(id)\" already exists") }
+        checkIsFree(id, location)
         goals.append(id)
       case "predict", "quiz":
-        guard let id = checkedID(fence, place, dashes: true, isNeeded: true) else { continue }
-        if questions.contains(id) { report(place, "the question \"\(id)\" already exists") }
+        guard let id = checkedID(fence, location, dashes: true, isNeeded: true) else { continue }
+        if questions.contains(id) { report(location, "the question \"\(id)\" already exists") }
         questions.append(id)
       case "run":
-        if let id = checkedID(fence, place, dashes: false, isNeeded: true) { runs.append((id, step)) }
+        if let id = checkedID(fence, location, dashes: false, isNeeded: true) { runs.append((id, step)) }
       case "do":
         if let name = Self.resetName(fence)?.text { runs.append((name, step)) }
       case "contrast":
         if let name = Self.contrastName(fence) { runs.append((name, step)) }
       case "solution":
-        guard let id = checkedID(fence, place, dashes: false, isNeeded: true) else { continue }
+        guard let id = checkedID(fence, location, dashes: false, isNeeded: true) else { continue }
         if solutions.contains(id), !keepsRun(fence) {
-          report(place, "the goal \"\(id)\" already has a solution")
+          report(location, "the goal \"\(id)\" already has a solution")
         }
         solutions.append(id)
       default:
         guard Self.verbs.contains(fence.verb) else { continue }
-        if fence.words.count > 1 { report(place, "\"\(fence.verb)\" doesn't take a name") }
+        if fence.words.count > 1 { report(location, "\"\(fence.verb)\" doesn't take a name") }
       }
       if fence.words.count > 2 { report(fence.line, fence.words[2].column, "expected only one name") }
     }
@@ -150,7 +155,7 @@ struct LessonReader {
   }
 
   private mutating func checkedID(
-    _ fence: LessonSource.Fence, _ place: SourceLocation, dashes: Bool, isNeeded: Bool
+    _ fence: LessonSource.Fence, _ location: SourceLocation, dashes: Bool, isNeeded: Bool
   ) -> String? {
     guard let id = fence.id else {
       if isNeeded { report(fence.line, 1, "\"\(fence.verb)\" needs a name after it") }
@@ -158,39 +163,44 @@ struct LessonReader {
     }
     guard id.isIdentifier(dashes: dashes) else {
       let dash = dashes ? "-" : "_"
-      report(place, "\(quotedForMessage(id)) is not a name: use a letter, then letters, digits or \(dash)")
+      report(location, "\(quotedForMessage(id)) is not a name: use a letter, then letters, digits or \(dash)")
       return nil
     }
     return id
   }
 
-  /// Checks that nothing else has the goal's id, because conditions use it as a bare name.
-  private mutating func checkIsFree(_ id: String, _ place: SourceLocation) {
+  /// Reports a goal id that collides with another name, since conditions refer to goals by bare name.
+  private mutating func checkIsFree(_ id: String, _ location: SourceLocation) {
     guard let scope else { return }
-    var other = scope
-    other.goals = []
-    let taken = ConditionChecker(other).candidates(id)
-    if let first = taken.first { report(place, "\"\(id)\" is already \(first.kind); choose another name") }
+    var scopeWithoutGoals = scope
+    scopeWithoutGoals.goals = []
+    let meanings = ConditionChecker(scopeWithoutGoals).candidates(id)
+    if let first = meanings.first {
+      report(location, "\"\(id)\" is already \(first.kind); choose another name")
+    }
   }
 
-  /// Returns the scope at the current step, with the runs up to this step. `everyRun` adds all later runs,
-  /// which the `truth` of a prediction may read.
+  /// Returns the scope for the current step, which includes the runs created so far.
+  ///
+  /// - Parameter includingLaterRuns: Whether to add runs from later steps, which a prediction's `truth` can
+  ///   refer to.
   func scopeHere(everyRun: Bool = false) -> ConditionScope? {
-    var out = scope
-    out?.runs = runs.filter { everyRun || $0.step <= stepIndex }.map(\.name)
-    return out
+    var result = scope
+    result?.runs = runs.filter { everyRun || $0.step <= stepIndex }.map(\.name)
+    return result
   }
-  /// The names of the runs that this step or an earlier one creates.
+
+  /// The names of the runs created in this step or an earlier one.
   var runsHere: [String] { runs.filter { $0.step <= stepIndex }.map(\.name) }
 
-  // MARK: steps
+  // MARK: Steps
 
   mutating func readSteps() -> [Step] {
     var steps: [Step] = []
-    for (index, raw) in source.steps.enumerated() {
+    for (index, sourceStep) in source.steps.enumerated() {
       stepIndex = index
       var blocks: [Block] = []
-      for part in raw.parts {
+      for part in sourceStep.parts {
         switch part {
         case .paragraph(let lines, let role):
           guard let first = lines.first, let paragraph = self.paragraph(lines, as: role) else { continue }
@@ -201,7 +211,10 @@ struct LessonReader {
           if fence.verb == "contrast", let name = Self.contrastName(fence) { tasksSoFar.append(name) }
         }
       }
-      steps.append(Step(id: raw.id, title: raw.title, line: raw.line, blocks: blocks, sourceHash: raw.hash))
+      steps.append(
+        Step(
+          id: sourceStep.id, title: sourceStep.title, line: sourceStep.line, blocks: blocks,
+          sourceHash: sourceStep.hash))
     }
     report(steps.flatMap { $0.overlongPages(lines: $0.blocks.map(\.line)) })
     return steps
@@ -210,49 +223,50 @@ struct LessonReader {
   static let verbs = FenceKind.names
 
   private mutating func read(_ fence: LessonSource.Fence) -> [(line: Int, content: Block.Content)] {
-    let one = { (content: Block.Content?) in content.map { [(line: fence.line, content: $0)] } ?? [] }
+    let blocks = { (content: Block.Content?) in content.map { [(line: fence.line, content: $0)] } ?? [] }
     switch fence.verb {
-    case "scenario": return one(.scenario)
-    case "show": return one(layout(fence).map(Block.Content.show))
-    case "run": return one(scriptedRun(fence).map(Block.Content.run))
-    case "predict": return one(question(fence).map(Block.Content.predict))
-    case "quiz": return one(question(fence).map(Block.Content.quiz))
-    case "do": return one(allowed(fence).map(Block.Content.act))
-    case "await": return one(awaited(fence).map(Block.Content.await))
+    case "scenario": return blocks(.scenario)
+    case "show": return blocks(layout(fence).map(Block.Content.show))
+    case "run": return blocks(scriptedRun(fence).map(Block.Content.run))
+    case "predict": return blocks(question(fence).map(Block.Content.predict))
+    case "quiz": return blocks(question(fence).map(Block.Content.quiz))
+    case "do": return blocks(allowed(fence).map(Block.Content.act))
+    case "await": return blocks(awaited(fence).map(Block.Content.await))
     case "goal":
       let goal = self.goal(fence)
       if let id = fence.id { goalsSoFar.append(id) }
-      return one(goal.map(Block.Content.goal))
-    case "stretch": return one(goal(fence).map(Block.Content.stretch))
+      return blocks(goal.map(Block.Content.goal))
+    case "stretch": return blocks(goal(fence).map(Block.Content.stretch))
     case "watch": return watches(fence).map { (line: $0.line, content: .watch($0.watch)) }
-    case "hint": return one(hints(fence).map(Block.Content.hint))
-    case "branch": return one(branches(fence).map(Block.Content.branch))
-    case "contrast": return one(contrast(fence).map(Block.Content.contrast))
-    case "solution": return one(solution(fence).map(Block.Content.solution))
-    case "note": return one(.note(fence.lines.map(\.text).joined(separator: "\n")))
+    case "hint": return blocks(hints(fence).map(Block.Content.hint))
+    case "branch": return blocks(branches(fence).map(Block.Content.branch))
+    case "contrast": return blocks(contrast(fence).map(Block.Content.contrast))
+    case "solution": return blocks(solution(fence).map(Block.Content.solution))
+    case "note": return blocks(.note(fence.lines.map(\.text).joined(separator: "\n")))
     case "scorecard":
       if gradedBy != nil { report(fence.line, 1, "a lesson can have only one scorecard") }
       gradedBy = scorecard(fence)
     case "":
       report(fence.line, 1, "a fence must begin with its type: \(Self.verbs.joined(separator: ", "))")
     default:
-      let near = didYouMean(fence.verb, among: Self.verbs)
+      let suggestion = didYouMean(fence.verb, among: Self.verbs)
       let column = fence.words.first?.column ?? 1
       let list = Self.verbs.joined(separator: ", ")
-      report(fence.line, column, "unknown fence \(quotedForMessage(fence.verb)); fences are \(list)\(near)")
+      report(
+        fence.line, column, "unknown fence \(quotedForMessage(fence.verb)); fences are \(list)\(suggestion)")
     }
     return []
   }
 
-  /// Reports every goal without a solution, because the solution shows that the goal can be reached. A goal
-  /// that reads only other runs needs none, because playing those runs reaches it.
+  /// Reports goals that have no solution to show they're reachable. A goal that only queries other runs is
+  /// exempt, because playing those runs reaches it.
   mutating func checkGoals(_ steps: [Step]) {
     for block in steps.flatMap(\.blocks) {
       guard case .goal(let goal) = block.content, let id = goal.id, !solutions.contains(id) else { continue }
-      let isAboutRuns = goal.parts.allSatisfy {
+      let onlyQueriesRuns = goal.parts.allSatisfy {
         $0.condition.asksRuns && $0.condition.tables.isEmpty && !$0.condition.needsTrace
       }
-      if !isAboutRuns {
+      if !onlyQueriesRuns {
         report(block.line, 1, "the goal \"\(id)\" has no solution; add a fence: solution \(id)")
       }
     }

@@ -2,53 +2,55 @@ import Conditions
 import Engine
 import Sessions
 
-/// Reads a translation `NAME.de.md` of the lesson `NAME.lesson.md` beside it.
+/// Applies a translation, such as `NAME.de.md`, to the `NAME.lesson.md` next to it.
 ///
-/// A translation replaces the texts that learners read, and changes nothing else:
+/// A translation replaces the text that learners read and nothing else:
 ///
-/// - The front matter has `id` as in the original, `lang`, `title`, `subtitle` and `summary`.
-/// - `## step-id · Titel` finds its step by the id. Its paragraphs replace the original ones in order, each
-///   with the same live values `{...}`.
+/// - The front matter has the original's `id`, plus `lang`, `title`, `subtitle` and `summary`.
+/// - Steps are matched by id. Their paragraphs replace the original's in order, and must use the same live
+///   values.
 /// - The `try:` line of a `do` fence counts as a paragraph, as do recap headings, items and code blocks.
-/// - `predict`, `quiz`: the question, all options in order with their reasons, and any `variant:` lines.
-/// - `goal`, `stretch`: a line for each label, as `label` or `label: condition`. A label has no colon.
-/// - `watch`: a line for each, as `label -> pause "sentence"` or `label: condition -> pause "sentence"`.
-/// - `hint`: the numbered hints. A hint that is a command stays as it is.
-/// - Conditions, truths, scripts, scenarios and all other fences may be left out, or repeated without change.
-///   A `note` may have any text.
+/// - `predict` and `quiz` have the question, every option in order with its reason, and any `variant:` lines.
+/// - `goal` and `stretch` have one line per label: `label` or `label: condition`. Labels can't contain
+///   colons.
+/// - `watch` has one line per watch: `label -> pause "message"` or `label: condition -> pause "message"`.
+/// - `hint` has the numbered hints. A hint that is a command must stay unchanged.
+/// - Conditions, truths, scripts, scenarios and all other fences can be omitted or repeated verbatim. A
+///   `note` can contain anything.
 ///
-/// A text without a translation is shown in the language of the original.
+/// Untranslated text falls back to the original language.
 package enum LessonTranslation {
-  /// Applies the translation `text` to a lesson that was read from the text `original`.
+  /// Applies the translation `text` to `lesson`, which was parsed from `original`.
   ///
-  /// - Parameter lang: The language in the translation's file name; nil if there is none.
-  /// - Returns: The translated lesson, or nil and the errors. `missing` names the texts without a
-  ///   translation. Positions are those in the translation.
+  /// - Parameter lang: The language in the translation's file name, if any.
+  /// - Returns: The translated lesson, or nil along with the errors. `missing` lists any untranslated text.
+  ///   All locations refer to the translation.
   package static func apply(
     _ text: String, to lesson: Lesson, original: String, lang: String? = nil
   ) -> (lesson: Lesson?, problems: [Diagnostic], missing: [Diagnostic]) {
     let source = LessonSource(text)
     var reader = TranslationReader(source, original: LessonSource(original))
     guard source.problems.isEmpty || !source.steps.isEmpty else { return (nil, source.problems, []) }
-    var matter = FrontMatter(source.frontMatter)
+    var frontMatter = FrontMatter(source.frontMatter)
     var result = lesson
-    if let header = matter.header(translating: lesson.header, lang: lang) { result.header = header }
-    reader.report(matter.problems)
-    if !matter.has("title") { reader.miss(1, "the title is not translated") }
+    if let header = frontMatter.header(translating: lesson.header, lang: lang) { result.header = header }
+    reader.report(frontMatter.problems)
+    if !frontMatter.has("title") { reader.miss(1, "the title is not translated") }
     reader.read(into: &result.steps)
-    let order = { (a: Diagnostic, b: Diagnostic) in (a.line, a.column) < (b.line, b.column) }
-    let problems = reader.problems.sorted(by: order).prefix(LessonSource.problemLimit)
-    return (problems.isEmpty ? result : nil, Array(problems), reader.missing.sorted(by: order))
+    let inFileOrder = { (a: Diagnostic, b: Diagnostic) in (a.line, a.column) < (b.line, b.column) }
+    let problems = reader.problems.sorted(by: inFileOrder).prefix(LessonSource.problemLimit)
+    return (problems.isEmpty ? result : nil, Array(problems), reader.missing.sorted(by: inFileOrder))
   }
 }
 
-/// Replaces the texts in a lesson's steps by their translations, and collects the errors.
+/// Replaces the text in a lesson's steps with its translation, collecting errors along the way.
 struct TranslationReader {
   let source: LessonSource
   let original: LessonSource
-  /// Parses the line formats that lessons and translations share.
+  /// Parses the line syntax that lessons and translations share.
   let forms: LessonReader
   private(set) var problems: [Diagnostic]
+  /// Notes about text that has no translation. These aren't errors.
   private(set) var missing: [Diagnostic] = []
 
   init(_ source: LessonSource, original: LessonSource) {
@@ -58,27 +60,31 @@ struct TranslationReader {
     problems = source.problems
   }
 
-  mutating func report(_ all: [Diagnostic]) { problems += all }
+  mutating func report(_ diagnostics: [Diagnostic]) { problems += diagnostics }
+
   mutating func report(_ line: Int, _ column: Int, _ message: String) {
     problems.append(Diagnostic(line: line, column: column, message))
   }
-  mutating func report(_ place: SourceLocation, _ message: String) {
-    report(place.line, place.column, message)
+
+  mutating func report(_ location: SourceLocation, _ message: String) {
+    report(location.line, location.column, message)
   }
+
   mutating func miss(_ line: Int, _ message: String) {
     missing.append(Diagnostic(line: line, column: 1, message))
   }
 
   mutating func read(into steps: inout [Step]) {
     let ids = steps.map(\.id)
-    for raw in source.steps where !ids.contains(raw.id) {
-      let message = "the original has no step \(quotedForMessage(raw.id))\(didYouMean(raw.id, among: ids))"
-      report(raw.line, 4, message)
+    for sourceStep in source.steps where !ids.contains(sourceStep.id) {
+      let message =
+        "the original has no step \(quotedForMessage(sourceStep.id))\(didYouMean(sourceStep.id, among: ids))"
+      report(sourceStep.line, 4, message)
     }
     for index in steps.indices {
       var lines: [Int?] = Array(repeating: nil, count: steps[index].blocks.count)
-      if let raw = source.steps.first(where: { $0.id == ids[index] }) {
-        read(raw, into: &steps[index], &lines)
+      if let sourceStep = source.steps.first(where: { $0.id == ids[index] }) {
+        read(sourceStep, into: &steps[index], &lines)
       } else {
         miss(1, "the step \"\(ids[index])\" is not translated")
       }
@@ -86,75 +92,92 @@ struct TranslationReader {
     }
   }
 
-  /// Translates one step. `lines` receives the line of each block's translation.
+  /// Translates one step, and records in `lines` the line where each paragraph's translation starts.
   private mutating func read(
-    _ raw: LessonSource.Step, into step: inout Step, _ lines: inout [Int?]
+    _ sourceStep: LessonSource.Step, into step: inout Step, _ lines: inout [Int?]
   ) {
-    step.title = raw.title
-    let prose = step.indices { if case .say = $0 { true } else { false } }
-    var paragraphs = 0
-    var seen: [[String]] = []
-    for part in raw.parts {
+    step.title = sourceStep.title
+    let paragraphIndices = step.indices { if case .say = $0 { true } else { false } }
+    var paragraphCount = 0
+    var translatedFences: [[String]] = []
+    for part in sourceStep.parts {
       switch part {
       case .paragraph(let text, let role):
         guard let line = text.first?.number else { continue }
-        paragraphs += 1
-        guard paragraphs <= prose.count else {
-          if paragraphs == prose.count + 1 { tooMany(line, "paragraph", prose.count, in: raw.id) }
+        paragraphCount += 1
+        guard paragraphCount <= paragraphIndices.count else {
+          if paragraphCount == paragraphIndices.count + 1 {
+            tooMany(line, "paragraph", paragraphIndices.count, in: sourceStep.id)
+          }
           continue
         }
-        let index = prose[paragraphs - 1]
-        guard case .say(let old) = step.blocks[index].content else { continue }
+        let index = paragraphIndices[paragraphCount - 1]
+        guard case .say(let originalParagraph) = step.blocks[index].content else { continue }
         lines[index] = line
-        guard role == old.role else {
+        guard role == originalParagraph.role else {
           report(
             line, 1, "this doesn't match the original; keep paragraphs, headings and try: lines in order")
           continue
         }
-        if let new = paragraph(text, old) { step.blocks[index].content = .say(new) }
+        if let translation = paragraph(text, originalParagraph) {
+          step.blocks[index].content = .say(translation)
+        }
       case .fence(let fence):
         guard isKnown(fence) else { continue }
         let name = fence.words.prefix(2).map(\.text)
-        read(fence, number: seen.count { $0 == name }, into: &step)
-        seen.append(name)
+        read(fence, number: translatedFences.count { $0 == name }, into: &step)
+        translatedFences.append(name)
       }
     }
-    if paragraphs < prose.count {
-      miss(raw.line, "\(paragraphs) of \(prose.count) paragraphs of the step \"\(raw.id)\" are translated")
+    if paragraphCount < paragraphIndices.count {
+      let total = paragraphIndices.count
+      miss(
+        sourceStep.line, "\(paragraphCount) of \(total) paragraphs of the step \"\(step.id)\" are translated")
     }
-    missFences(of: step, raw, seen)
+    missFences(of: step, sourceStep, translatedFences)
   }
 
   private mutating func isKnown(_ fence: LessonSource.Fence) -> Bool {
     if LessonReader.verbs.contains(fence.verb) { return true }
     let list = LessonReader.verbs.joined(separator: ", ")
-    let near = didYouMean(fence.verb, among: LessonReader.verbs)
+    let suggestion = didYouMean(fence.verb, among: LessonReader.verbs)
     report(
       fence.line, fence.words.first?.column ?? 1,
-      "unknown fence \(quotedForMessage(fence.verb)); fences are \(list)\(near)")
+      "unknown fence \(quotedForMessage(fence.verb)); fences are \(list)\(suggestion)")
     return false
   }
 
-  func tooManyMessage(_ what: String, _ count: Int, in step: String) -> String {
-    let has = count == 0 ? "no \(what)" : "only \(count) \(what)\(count == 1 ? "" : "s")"
-    return "the step \"\(step)\" has \(has) in the original; a translation can't add any"
-  }
-  private mutating func tooMany(_ line: Int, _ what: String, _ count: Int, in step: String) {
-    report(line, 1, tooManyMessage(what, count, in: step))
+  func tooManyMessage(_ noun: String, _ count: Int, in step: String) -> String {
+    let amount =
+      switch count {
+      case 0: "no \(noun)"
+      case 1: "only 1 \(noun)"
+      default: "only \(count) \(noun)s"
+      }
+    return "the step \"\(step)\" has \(amount) in the original; a translation can't add any"
   }
 
-  /// Reports the fences that contain texts for learners and have no translation.
-  private mutating func missFences(of step: Step, _ raw: LessonSource.Step, _ seen: [[String]]) {
-    var before: [[String]] = []
+  private mutating func tooMany(_ line: Int, _ noun: String, _ count: Int, in step: String) {
+    report(line, 1, tooManyMessage(noun, count, in: step))
+  }
+
+  /// Reports fences with learner-facing text that the translation omits.
+  private mutating func missFences(
+    of step: Step, _ sourceStep: LessonSource.Step, _ translatedFences: [[String]]
+  ) {
+    var originalFences: [[String]] = []
     for fence in fences(of: step.id) where Self.readable.contains(fence.verb) {
       let name = fence.words.prefix(2).map(\.text)
-      before.append(name)
-      if seen.count(where: { $0 == name }) < before.count(where: { $0 == name }) {
-        miss(raw.line, "\"\(name.joined(separator: " "))\" of the step \"\(raw.id)\" is not translated")
+      originalFences.append(name)
+      if translatedFences.count(where: { $0 == name }) < originalFences.count(where: { $0 == name }) {
+        miss(
+          sourceStep.line,
+          "\"\(name.joined(separator: " "))\" of the step \"\(sourceStep.id)\" is not translated")
       }
     }
   }
-  /// The fences that contain texts for learners.
+
+  /// The kinds of fence that contain learner-facing text.
   private static let readable = ["predict", "quiz", "goal", "stretch", "watch", "hint"]
 
   /// Returns the fences of a step in the original.
@@ -164,68 +187,77 @@ struct TranslationReader {
     } ?? []
   }
 
-  // MARK: prose
+  // MARK: Prose
 
-  /// Parses a translated paragraph. Its live values must be those of the original paragraph.
-  private mutating func paragraph(_ lines: [LessonSource.Line], _ old: Paragraph) -> Paragraph? {
-    if old.role == .codeBlock { return Paragraph(codeBlock: lines) }
+  /// Parses a translated paragraph, which must use the same live values as the original.
+  private mutating func paragraph(_ lines: [LessonSource.Line], _ originalParagraph: Paragraph) -> Paragraph?
+  {
+    if originalParagraph.role == .codeBlock { return Paragraph(codeBlock: lines) }
     var scanner = ProseScanner(lines)
-    if let after = scanner.takeAfterMarker(), after.text != old.after {
-      report(after.place, "a translation inherits the [after NAME] of the original; leave it out")
+    if let marker = scanner.takeAfterMarker(), marker.text != originalParagraph.after {
+      report(marker.place, "a translation inherits the [after NAME] of the original; leave it out")
     }
-    let values = old.liveValues
-    var new = Paragraph(spans: [], wordCount: 0, after: old.after, role: old.role)
-    var used: [String] = []
-    let before = problems.count
+    let values = originalParagraph.liveValues
+    var translation = Paragraph(
+      spans: [], wordCount: 0, after: originalParagraph.after, role: originalParagraph.role)
+    var usedValues: [String] = []
+    let problemCount = problems.count
     while let piece = scanner.next() {
       switch piece.kind {
-      case .unclosed(let mark): report(piece.place, "\(mark) is not closed in this paragraph")
-      case .plain: new.spans.append(.plain(piece.text))
-      case .term: new.spans.append(.term(piece.text))
-      case .code: new.spans.append(.code(piece.text))
-      case .key: new.spans.append(.key(piece.text))
+      case .unclosed(let delimiter): report(piece.place, "\(delimiter) is not closed in this paragraph")
+      case .plain: translation.spans.append(.plain(piece.text))
+      case .term: translation.spans.append(.term(piece.text))
+      case .code: translation.spans.append(.code(piece.text))
+      case .key: translation.spans.append(.key(piece.text))
       case .live:
         guard let text = parsed(piece.text, at: piece.place) else { continue }
         guard let value = values.first(where: { $0.text == text }) else {
-          let near = didYouMean(text, among: values.map(\.text))
-          report(piece.place, "the original has no live value {\(text)} in this paragraph\(near)")
+          let suggestion = didYouMean(text, among: values.map(\.text))
+          report(piece.place, "the original has no live value {\(text)} in this paragraph\(suggestion)")
           continue
         }
-        used.append(text)
-        new.spans.append(.live(value))
-        new.wordCount += 1
+        usedValues.append(text)
+        translation.spans.append(.live(value))
+        translation.wordCount += 1
         continue
       }
-      new.wordCount += piece.text.words.filter { $0.text.contains { $0.isLetter || $0.isNumber } }.count
+      translation.wordCount +=
+        piece.text.words.filter { $0.text.contains { $0.isLetter || $0.isNumber } }.count
     }
-    if problems.count == before, let lost = values.first(where: { !used.contains($0.text) }) {
+    if problems.count == problemCount,
+      let missingValue = values.first(where: { !usedValues.contains($0.text) })
+    {
       report(
-        lines[0].number, 1, "the live value {\(lost.text)} of the original is missing in this paragraph")
+        lines[0].number, 1,
+        "the live value {\(missingValue.text)} of the original is missing in this paragraph")
     }
-    return problems.count == before ? new : nil
+    return problems.count == problemCount ? translation : nil
   }
 
-  /// Returns a condition in the printer's canonical form.
-  func printed(_ text: String, at place: SourceLocation) throws(Diagnostic) -> String {
-    try ConditionText.parse(text, at: place).text
+  /// Parses a condition and returns its text in canonical form.
+  func printed(_ text: String, at location: SourceLocation) throws(Diagnostic) -> String {
+    try ConditionText.parse(text, at: location).text
   }
-  private mutating func parsed(_ text: String, at place: SourceLocation) -> String? {
-    do { return try printed(text, at: place) } catch {
+
+  private mutating func parsed(_ text: String, at location: SourceLocation) -> String? {
+    do {
+      return try printed(text, at: location)
+    } catch {
       report([error])
       return nil
     }
   }
 
-  /// Reports a condition that differs from the original, because a translation cannot change conditions.
-  mutating func compare(_ text: String, at place: SourceLocation, with condition: CheckedCondition?) {
-    guard !text.isEmpty, let text = parsed(text, at: place), text != condition?.text else { return }
-    let old = condition.map { "it is \($0.text) in the original" } ?? "the original has none here"
-    report(place, "a translation can't change a condition: \(old); leave it out")
+  /// Reports a condition that differs from the original's, since translations can't change conditions.
+  mutating func compare(_ text: String, at location: SourceLocation, with condition: CheckedCondition?) {
+    guard !text.isEmpty, let text = parsed(text, at: location), text != condition?.text else { return }
+    let detail = condition.map { "it is \($0.text) in the original" } ?? "the original has none here"
+    report(location, "a translation can't change a condition: \(detail); leave it out")
   }
 }
 
 extension Step {
-  func indices(where isOne: (Block.Content) -> Bool) -> [Int] {
-    blocks.indices.filter { isOne(blocks[$0].content) }
+  func indices(where predicate: (Block.Content) -> Bool) -> [Int] {
+    blocks.indices.filter { predicate(blocks[$0].content) }
   }
 }

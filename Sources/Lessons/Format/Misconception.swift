@@ -1,4 +1,5 @@
-/// The misconceptions that lessons correct. They are hypotheses, not a validated inventory.
+/// The misconceptions that lessons set out to correct. They're hypotheses about learners, not a validated
+/// inventory.
 package enum Misconception {
   private static let texts = [
     "no reply means it didn't happen", "nodes know what I see", "TCP or a retry gives exactly-once",
@@ -15,8 +16,10 @@ package enum Misconception {
     "encrypted means safe", "a log gives a global order", "microservices automatically isolate failures",
     "chaos engineering is breaking things at random",
   ]
-  /// The codes `M1`, `M2` and so on, in the order of the list.
+
+  /// The codes `M1`, `M2` and so on, parallel to `texts`.
   static let codes = texts.indices.map { "M\($0 + 1)" }
-  /// Returns the text of a code such as `M4`; nil if the list has no such code.
+
+  /// Returns the text for a code such as `M4`, or nil if the code is unknown.
   package static func text(_ code: String) -> String? { codes.firstIndex(of: code).map { texts[$0] } }
 }

@@ -1,24 +1,24 @@
 import Engine
 import Sessions
 
-/// Converts a played run to the fences of a lesson.
+/// Exports an interactive run as lesson fences, for `:save-scenario`.
 package enum SavedScenario {
-  /// Returns a `scenario` fence with the start of the run, and a `run` fence with its commands. A lesson that
-  /// contains both plays the same run.
+  /// Returns a `scenario` fence with the run's initial state and a `run` fence with its commands. Pasted into
+  /// a lesson, they reproduce the run.
   package static func text(of session: Session) -> String {
     var scenario = session.scenario
-    // A lesson always uses the current version of the model.
+    // Omit the version, because lessons always use the current model.
     scenario.version = nil
     let end = Position(session.end)
     let script = Script(commands: session.branches.commands.filter { $0.position <= end }, until: end)
     let name = session.name.isIdentifier(dashes: false) ? session.name : "played"
-    let run = ScriptText.print(script, text: session.text)
+    let scriptLines = ScriptText.print(script, text: session.text)
     return """
       ```scenario
       \(ScenarioText.print(scenario).joined(separator: "\n"))
       ```
       ```run \(name)
-      \(run.joined(separator: "\n"))
+      \(scriptLines.joined(separator: "\n"))
       ```
 
       """

@@ -2,7 +2,7 @@ import Conditions
 import Engine
 import Sessions
 
-/// Grades a lesson by one of the learner's runs. The lesson counts as done only if that run passes.
+/// Grades one of the learner's runs. The lesson counts as done only if that run passes.
 package struct Scorecard: Equatable, Sendable {
   package struct Row: Equatable, Sendable {
     package let name: Value
@@ -10,23 +10,26 @@ package struct Scorecard: Equatable, Sendable {
     package let measured: Value
     package let result: Value
   }
+
   package struct Grade: Equatable, Sendable {
-    /// The rows of the table at the end of the graded run; nil if the learner completed none of the runs.
+    /// The table's rows at the end of the graded run, or nil if the learner completed none of the runs.
     package let rows: [Row]?
     package let isPassed: Bool
   }
+
   static let columnCount = 4
 
   /// The names of the runs that can be graded.
   let runs: [String]
-  /// The system's table that has the rows.
+  /// The name of the system's table that supplies the rows.
   let table: String
+  /// The condition that must hold at the end of the run.
   let passed: CheckedCondition
-  /// The id of the step that has the fence. A learner who doesn't pass starts again there.
+  /// The id of the step that contains the fence. A learner who doesn't pass resumes there.
   package let step: String
   let line: Int
 
-  /// Replays a run and grades its final state. No run means no pass.
+  /// Replays a run and grades its final state. Without a run, the grade is a fail.
   func grade(_ run: Run?) -> Grade {
     guard let run else { return Grade(rows: nil, isPassed: false) }
     let rows = (Playback(playing: run).world.rows(of: table) ?? []).map { cells in
@@ -39,15 +42,15 @@ package struct Scorecard: Equatable, Sendable {
 extension LessonReader {
   /// Parses a `scorecard` fence.
   mutating func scorecard(_ fence: LessonSource.Fence) -> Scorecard? {
-    var lines: [String: (rest: String, place: SourceLocation)] = [:]
-    for (text, place) in statements(fence) {
-      guard let line = keyed(text, at: place), ["runs", "table", "passed"].contains(line.key),
+    var lines: [String: (rest: String, location: SourceLocation)] = [:]
+    for (text, location) in statements(fence) {
+      guard let line = keyed(text, at: location), ["runs", "table", "passed"].contains(line.key),
         lines[line.key] == nil
       else {
-        report(place, "a scorecard has one line each for runs:, table: and passed:")
+        report(location, "a scorecard has one line each for runs:, table: and passed:")
         return nil
       }
-      lines[line.key] = (line.rest, line.place)
+      lines[line.key] = (line.rest, line.location)
     }
     guard let runs = lines["runs"], let table = lines["table"], let passed = lines["passed"],
       !runs.rest.isEmpty
@@ -56,28 +59,29 @@ extension LessonReader {
       return nil
     }
     let names = runs.rest.words.map(\.text)
-    checkRuns(names, at: runs.place)
-    checkScorecardTable(table.rest, at: table.place)
-    guard let condition = condition(passed.rest, at: passed.place) else { return nil }
+    checkRuns(names, at: runs.location)
+    checkScorecardTable(table.rest, at: table.location)
+    guard let condition = condition(passed.rest, at: passed.location) else { return nil }
     return Scorecard(
       runs: names, table: table.rest, passed: condition, step: stepIDs[stepIndex], line: fence.line)
   }
 
-  private mutating func checkRuns(_ names: [String], at place: SourceLocation) {
-    guard let known = scopeHere(everyRun: true)?.runs else { return }
-    for name in names where !known.contains(name) {
-      report(place, "this lesson has no run \(quotedForMessage(name))\(didYouMean(name, among: known))")
+  private mutating func checkRuns(_ names: [String], at location: SourceLocation) {
+    guard let runNames = scopeHere(everyRun: true)?.runs else { return }
+    for name in names where !runNames.contains(name) {
+      report(location, "this lesson has no run \(quotedForMessage(name))\(didYouMean(name, among: runNames))")
     }
   }
 
-  private mutating func checkScorecardTable(_ name: String, at place: SourceLocation) {
+  private mutating func checkScorecardTable(_ name: String, at location: SourceLocation) {
     guard let tables = scenario?.system.schema.tables else { return }
     guard let table = tables.first(where: { $0.name == name }) else {
-      let near = didYouMean(name, among: tables.map(\.name))
-      return report(place, "the system has no table \(quotedForMessage(name))\(near)")
+      let suggestion = didYouMean(name, among: tables.map(\.name))
+      report(location, "the system has no table \(quotedForMessage(name))\(suggestion)")
+      return
     }
     if table.fields.count != Scorecard.columnCount {
-      report(place, "a scorecard's table needs four columns: name, target, measured and result")
+      report(location, "a scorecard's table needs four columns: name, target, measured and result")
     }
   }
 }

@@ -2,50 +2,50 @@ import Conditions
 import Engine
 import Sessions
 
-/// Applies the fences of a translation, whose texts replace those of the original.
+/// Applies the fences of a translation.
 extension TranslationReader {
-  /// Applies one fence. `number` is the number of earlier fences in the step with the same verb and name.
+  /// Applies one fence. `occurrence` counts the earlier fences in this step with the same kind and id.
   mutating func read(
     _ fence: LessonSource.Fence, number: Int, into step: inout Step
   ) {
     let fences = fences(of: step.id).filter { $0.verb == fence.verb }
-    let named = fences.filter { $0.id == fence.id }
-    guard named.indices.contains(number) else {
+    let matchingFences = fences.filter { $0.id == fence.id }
+    guard matchingFences.indices.contains(number) else {
       if fence.verb != "note" { reportUnknown(fence, fences, in: step.id) }
       return
     }
     switch fence.verb {
     case "predict", "quiz":
       change(&step, at: step.indices { $0.question?.id == fence.id }.first) { reader, content in
-        content.question.map { reader.question(fence, $0) }.map { content.question = $0 }
+        if let question = content.question { content.question = reader.question(fence, question) }
       }
     case "goal", "stretch":
       let isStretch = fence.verb == "stretch"
-      let found = step.indices { $0.isStretch == isStretch && $0.goal?.id == fence.id }
-      change(&step, at: found.dropFirst(number).first) { reader, content in
-        content.goal.map { reader.goal(fence, $0) }.map { content.goal = $0 }
+      let blockIndices = step.indices { $0.isStretch == isStretch && $0.goal?.id == fence.id }
+      change(&step, at: blockIndices.dropFirst(number).first) { reader, content in
+        if let goal = content.goal { content.goal = reader.goal(fence, goal) }
       }
     case "watch":
-      let before = named[..<number].reduce(0) { $0 + forms.statements($1).count }
-      let count = forms.statements(named[number]).count
-      let found = step.indices { if case .watch = $0 { true } else { false } }
-      watches(fence, Array(found.dropFirst(before).prefix(count)), &step)
+      let earlierWatchCount = matchingFences[..<number].reduce(0) { $0 + forms.statements($1).count }
+      let count = forms.statements(matchingFences[number]).count
+      let blockIndices = step.indices { if case .watch = $0 { true } else { false } }
+      watches(fence, Array(blockIndices.dropFirst(earlierWatchCount).prefix(count)), &step)
     case "hint":
-      let found = step.indices { if case .hint = $0 { true } else { false } }
-      change(&step, at: found.dropFirst(number).first) { reader, content in
+      let blockIndices = step.indices { if case .hint = $0 { true } else { false } }
+      change(&step, at: blockIndices.dropFirst(number).first) { reader, content in
         if case .hint(let hints) = content { content = .hint(reader.hints(fence, hints)) }
       }
     case "note": break
-    // Only its `try:` line was there, and that has been read as a paragraph.
+    // The fence had only a `try:` line, which was already read as a paragraph.
     case "do" where forms.statements(fence).isEmpty: break
-    default: checkIsSame(fence, named[number])
+    default: checkIsSame(fence, matchingFences[number])
     }
   }
 
   private mutating func change(
-    _ step: inout Step, at index: Int?, _ act: (inout TranslationReader, inout Block.Content) -> Void
+    _ step: inout Step, at index: Int?, _ transform: (inout TranslationReader, inout Block.Content) -> Void
   ) {
-    if let index { act(&self, &step.blocks[index].content) }
+    if let index { transform(&self, &step.blocks[index].content) }
   }
 
   private mutating func reportUnknown(
@@ -56,58 +56,61 @@ extension TranslationReader {
       report(fence.line, 1, tooManyMessage("fence \"\(fence.verb)\"", fences.count, in: step))
       return
     }
-    let home = original.steps.first { other in
+    let owningStep = original.steps.first { other in
       self.fences(of: other.id).contains { $0.verb == fence.verb && $0.id == id }
     }
-    if let home {
-      report(fence.line, 1, "\"\(fence.verb) \(id)\" belongs in the step \"\(home.id)\" of the original")
+    if let owningStep {
+      report(
+        fence.line, 1, "\"\(fence.verb) \(id)\" belongs in the step \"\(owningStep.id)\" of the original")
       return
     }
-    let near = didYouMean(id, among: ids)
-    let message = "the step \"\(step)\" has no \(fence.verb) \(quotedForMessage(id)) in the original\(near)"
+    let suggestion = didYouMean(id, among: ids)
+    let message =
+      "the step \"\(step)\" has no \(fence.verb) \(quotedForMessage(id)) in the original\(suggestion)"
     report(fence.line, fence.words[1].column, message)
   }
 
-  /// Checks a fence without texts for learners. A translation must repeat it without change, or leave it out.
+  /// Checks that a fence with no learner-facing text repeats the original verbatim.
   private mutating func checkIsSame(_ fence: LessonSource.Fence, _ original: LessonSource.Fence) {
-    let new = forms.statements(fence)
-    let old = forms.statements(original)
-    let words = { (text: String) in text.words.map(\.text).joined(separator: " ") }
-    for (index, line) in new.enumerated() {
-      let expected = old.indices.contains(index) ? old[index].text : nil
-      guard expected.map(words) != words(line.text) else { continue }
-      let before = expected.map { "it is \($0) in the original" } ?? "the original ends before it"
-      report(line.place, "a translation can't change \"\(fence.verb)\": \(before); leave the fence out")
+    let lines = forms.statements(fence)
+    let originalLines = forms.statements(original)
+    let normalized = { (text: String) in text.words.map(\.text).joined(separator: " ") }
+    for (index, line) in lines.enumerated() {
+      let expected = originalLines.indices.contains(index) ? originalLines[index].text : nil
+      guard expected.map(normalized) != normalized(line.text) else { continue }
+      let detail = expected.map { "it is \($0) in the original" } ?? "the original ends before it"
+      report(line.location, "a translation can't change \"\(fence.verb)\": \(detail); leave the fence out")
       return
     }
-    if new.count < old.count {
+    if lines.count < originalLines.count {
       report(fence.line, 1, "this fence has fewer lines than the original; omit it or copy it exactly")
     }
   }
 
-  // MARK: questions
+  // MARK: Questions
 
-  private mutating func question(_ fence: LessonSource.Fence, _ old: Question) -> Question {
-    var new = old
+  private mutating func question(_ fence: LessonSource.Fence, _ original: Question) -> Question {
+    var translation = original
     var prompt: [String] = []
     var texts: [[String]] = []
     var reasons: [[String]] = []
     var isInReason = false
-    for (text, place) in forms.statements(fence) {
-      if forms.keyed(text, at: place)?.key == "variant" { continue }
+    for (text, location) in forms.statements(fence) {
+      if forms.keyed(text, at: location)?.key == "variant" { continue }
       if let option = forms.optionStart(text) {
         texts.append(option.text.isEmpty ? [] : [option.text])
         reasons.append([])
         isInReason = false
-        checkMark(option.isRight, at: place, old, texts.count - 1)
+        checkMark(option.isCorrect, at: location, original, texts.count - 1)
       } else if texts.isEmpty {
         prompt.append(text)
-      } else if let (key, rest, start) = forms.keyed(text, at: place), Self.optionKeys.contains(key) {
+      } else if let (key, rest, start) = forms.keyed(text, at: location), Self.optionKeys.contains(key) {
         isInReason = key != "truth"
         if isInReason, key != "why" {
-          report(place, "feedback is now written why: followed by a full sentence")
+          report(location, "feedback is now written why: followed by a full sentence")
         }
-        let option = old.options.indices.contains(texts.count - 1) ? old.options[texts.count - 1] : nil
+        let option =
+          original.options.indices.contains(texts.count - 1) ? original.options[texts.count - 1] : nil
         if key == "truth" {
           compare(rest, at: start, with: option?.truth)
         } else {
@@ -119,169 +122,193 @@ extension TranslationReader {
         texts[texts.count - 1].append(text)
       }
     }
-    let name = "\"\(fence.verb) \(old.id)\""
-    if prompt.isEmpty { miss(fence.line, "the question of \(name) is not translated") }
-    if !prompt.isEmpty { new.prompt = limited(prompt, 600, "a question", fence.line) }
+    let name = "\"\(fence.verb) \(original.id)\""
+    if prompt.isEmpty {
+      miss(fence.line, "the question of \(name) is not translated")
+    } else {
+      translation.prompt = limited(prompt, LessonLimits.maxQuestionLength, "a question", fence.line)
+    }
     guard !texts.isEmpty else {
       miss(fence.line, "the options of \(name) are not translated")
-      return new
+      return translation
     }
-    guard texts.count == old.options.count else {
-      let message = "\(name) has \(old.options.count) options in the original, found \(texts.count)"
+    guard texts.count == original.options.count else {
+      let message = "\(name) has \(original.options.count) options in the original, found \(texts.count)"
       report(fence.line, 1, message + "; translate all of them in order")
-      return new
+      return translation
     }
     for index in texts.indices {
-      let isWhole = !texts[index].isEmpty && !reasons[index].isEmpty
-      if !isWhole { miss(fence.line, "option \(index + 1) of \(name) is only partly translated") }
-      if !texts[index].isEmpty {
-        new.options[index].text = limited(texts[index], 200, "an option", fence.line)
+      if texts[index].isEmpty || reasons[index].isEmpty {
+        miss(fence.line, "option \(index + 1) of \(name) is only partly translated")
       }
-      if !reasons[index].isEmpty {
-        new.options[index].reason = limited(reasons[index], 400, "a reason", fence.line)
-      }
+      translateOption(
+        &translation.options[index], text: texts[index], reason: reasons[index], line: fence.line)
     }
-    new.variants = translatedVariants(fence, for: new)
-    return new
+    translation.variants = translatedVariants(fence, for: translation)
+    return translation
   }
+
+  /// Replaces an option's text and reason with the given lines. An empty list keeps the original.
+  private mutating func translateOption(
+    _ option: inout Question.Option, text: [String], reason: [String], line: Int
+  ) {
+    if !text.isEmpty { option.text = limited(text, LessonLimits.maxOptionLength, "an option", line) }
+    if !reason.isEmpty { option.reason = limited(reason, LessonLimits.maxReasonLength, "a reason", line) }
+  }
+
   private static let optionKeys = ["why", "truth", "because", "right if"]
 
-  /// Returns the variants that a translated question lists, or those of the original if it lists none.
+  /// Returns the translated question's variants, or the original's if it lists none.
   private mutating func translatedVariants(
     _ fence: LessonSource.Fence, for question: Question
   ) -> [[Question.Swap]] {
     var reader = forms
-    var found: [(swaps: [Question.Swap], place: SourceLocation)] = []
-    for (text, place) in forms.statements(fence) {
-      guard let line = forms.keyed(text, at: place), line.key == "variant" else { continue }
-      guard let swaps = reader.swaps(line.rest, at: line.place) else { continue }
-      found.append((swaps: swaps, place: line.place))
+    var candidates: [([Question.Swap], SourceLocation)] = []
+    for (text, location) in forms.statements(fence) {
+      guard let line = forms.keyed(text, at: location), line.key == "variant" else { continue }
+      guard let swaps = reader.swaps(line.rest, at: line.location) else { continue }
+      candidates.append((swaps, line.location))
     }
-    let variants = reader.checked(found, for: question)
+    let variants = reader.checked(candidates, for: question)
     let errors: [Diagnostic] = Array(reader.problems.dropFirst(forms.problems.count))
     report(errors)
     return variants.isEmpty ? question.variants : variants
   }
 
-  private mutating func checkMark(_ isRight: Bool, at place: SourceLocation, _ old: Question, _ index: Int) {
-    guard old.options.indices.contains(index), old.options[index].isRight != isRight else { return }
-    let word = isRight ? "wrong: - [ ]" : "right: - [x]"
-    report(place, "option \(index + 1) of the original is \(word); options keep their order")
+  /// Reports an option whose checkbox doesn't match the original's.
+  private mutating func checkMark(
+    _ isCorrect: Bool, at location: SourceLocation, _ original: Question, _ index: Int
+  ) {
+    guard original.options.indices.contains(index), original.options[index].isRight != isCorrect else {
+      return
+    }
+    let expected = isCorrect ? "wrong: - [ ]" : "right: - [x]"
+    report(location, "option \(index + 1) of the original is \(expected); options keep their order")
   }
 
-  private mutating func limited(_ lines: [String], _ most: Int, _ what: String, _ line: Int) -> String {
+  /// Joins the lines with spaces, and reports the result if it exceeds `maxLength` characters.
+  private mutating func limited(_ lines: [String], _ maxLength: Int, _ noun: String, _ line: Int) -> String {
     let text = lines.joined(separator: " ")
-    if text.count > most { report(line, 1, "\(what) has at most \(most) characters, found \(text.count)") }
+    if text.count > maxLength {
+      report(line, 1, "\(noun) has at most \(maxLength) characters, found \(text.count)")
+    }
     return text
   }
 
-  // MARK: goals, watches, hints
+  // MARK: Goals, watches and hints
 
-  private mutating func goal(_ fence: LessonSource.Fence, _ old: Goal) -> Goal {
-    var new = old
-    let lines = forms.statements(fence).filter { !isMark($0.text, at: $0.place, of: old) }
-    for (index, (text, place)) in lines.enumerated() {
-      guard old.parts.indices.contains(index) else {
-        report(place, "this goal has \(old.parts.count) lines in the original, one for each label")
+  private mutating func goal(_ fence: LessonSource.Fence, _ original: Goal) -> Goal {
+    var translation = original
+    let lines = forms.statements(fence).filter { !isMark($0.text, at: $0.location, of: original) }
+    for (index, (text, location)) in lines.enumerated() {
+      guard original.parts.indices.contains(index) else {
+        report(location, "this goal has \(original.parts.count) lines in the original, one for each label")
         break
       }
-      let line = forms.keyed(text, at: place)
+      let line = forms.keyed(text, at: location)
       let label = line?.key ?? text
-      if label.isEmpty || label.count > 76 {
-        report(place, "a label has 1 to 76 characters, found \(label.count)")
+      if label.isEmpty || label.count > LessonLimits.maxLabelLength {
+        report(location, "a label has 1 to \(LessonLimits.maxLabelLength) characters, found \(label.count)")
       }
-      if new.parts[..<index].contains(where: { $0.label == label }) {
-        report(place, "this label appears twice")
+      if translation.parts[..<index].contains(where: { $0.label == label }) {
+        report(location, "this label appears twice")
       }
-      if let line { compare(line.rest, at: line.place, with: old.parts[index].condition) }
-      new.parts[index].label = label
+      if let line { compare(line.rest, at: line.location, with: original.parts[index].condition) }
+      translation.parts[index].label = label
     }
-    if lines.count < old.parts.count {
+    if lines.count < original.parts.count {
       let name = fence.words.prefix(2).map(\.text).joined(separator: " ")
-      miss(fence.line, "\(lines.count) of \(old.parts.count) labels of \"\(name)\" are translated")
+      miss(fence.line, "\(lines.count) of \(original.parts.count) labels of \"\(name)\" are translated")
     }
-    return new
+    return translation
   }
 
-  /// Whether a line says under which setting the goal is impossible. The original must say the same.
-  private mutating func isMark(_ text: String, at place: SourceLocation, of old: Goal) -> Bool {
-    guard let (key, rest, start) = forms.keyed(text, at: place), key == LessonReader.impossibleKey else {
+  /// Returns whether this is an `impossible under:` line, and reports it if the original doesn't make the
+  /// same claim.
+  private mutating func isMark(_ text: String, at location: SourceLocation, of original: Goal) -> Bool {
+    guard let (key, rest, start) = forms.keyed(text, at: location), key == LessonReader.impossibleKey else {
       return false
     }
-    if !old.impossible.contains(where: { $0.text == LessonReader.words(rest) }) {
+    if !original.impossible.contains(where: { $0.text == LessonReader.words(rest) }) {
       report(start, "the original does not say that this goal is impossible under \(rest)")
     }
     return true
   }
 
-  /// Translates the sentences of a `watch` fence. `indices` are the indices of its watches in `step.blocks`.
+  /// Translates the messages of a `watch` fence. `indices` locates its watches in `step.blocks`.
   private mutating func watches(_ fence: LessonSource.Fence, _ indices: [Int], _ step: inout Step) {
     let lines = forms.statements(fence)
-    for (number, (text, place)) in lines.enumerated() {
-      guard indices.indices.contains(number) else {
-        report(place, "this fence has \(indices.count) lines in the original, one for each sentence")
+    for (offset, (text, location)) in lines.enumerated() {
+      guard indices.indices.contains(offset) else {
+        report(location, "this fence has \(indices.count) lines in the original, one for each sentence")
         return
       }
-      guard case .watch(var watch) = step.blocks[indices[number]].content,
+      guard case .watch(var watch) = step.blocks[indices[offset]].content,
         let arrow = text.firstRange(of: "->")
       else {
-        report(place, "write a watch line as label -> pause \"sentence\"")
+        report(location, "write a watch line as label -> pause \"sentence\"")
         continue
       }
       let head = String(text[..<arrow.lowerBound])
-      if let line = forms.keyed(head, at: place) { compare(line.rest, at: line.place, with: watch.condition) }
+      if let line = forms.keyed(head, at: location) {
+        compare(line.rest, at: line.location, with: watch.condition)
+      }
       let action = text[arrow.upperBound...]
-      let column = place.column + text.distance(from: text.startIndex, to: arrow.upperBound) + action.indent
+      let column =
+        location.column + text.distance(from: text.startIndex, to: arrow.upperBound) + action.indent
       do {
         watch.sentence = try LessonReader.pauseSentence(
-          action.trimmed, at: SourceLocation(place.line, column))
-        step.blocks[indices[number]].content = .watch(watch)
-      } catch { report([error]) }
+          action.trimmed, at: SourceLocation(location.line, column))
+        step.blocks[indices[offset]].content = .watch(watch)
+      } catch {
+        report([error])
+      }
     }
     if lines.count < indices.count {
       miss(fence.line, "\(lines.count) of \(indices.count) sentences of \"watch\" are translated")
     }
   }
 
-  private mutating func hints(_ fence: LessonSource.Fence, _ old: Hints) -> Hints {
-    var new = old
-    var rungs: [(text: String, place: SourceLocation)] = []
-    for (text, place) in forms.statements(fence) {
-      if let line = forms.keyed(text, at: place), line.key == "when" {
-        compare(line.rest, at: line.place, with: old.condition)
+  private mutating func hints(_ fence: LessonSource.Fence, _ original: Hints) -> Hints {
+    var translation = original
+    var items: [(text: String, location: SourceLocation)] = []
+    for (text, location) in forms.statements(fence) {
+      if let line = forms.keyed(text, at: location), line.key == "when" {
+        compare(line.rest, at: line.location, with: original.condition)
         continue
       }
       let digits = text.prefix { $0.isASCII && $0.isNumber }
       if !digits.isEmpty, text.dropFirst(digits.count).hasPrefix(".") {
-        if Int(digits) != rungs.count + 1 { report(place, "the next hint is number \(rungs.count + 1)") }
-        rungs.append((text.dropFirst(digits.count + 1).trimmed, place))
-      } else if rungs.isEmpty {
-        report(place, "hints are numbered: 1. Look at ...")
-        rungs.append((text, place))
+        if Int(digits) != items.count + 1 { report(location, "the next hint is number \(items.count + 1)") }
+        items.append((text.dropFirst(digits.count + 1).trimmed, location))
+      } else if items.isEmpty {
+        report(location, "hints are numbered: 1. Look at ...")
+        items.append((text, location))
       } else {
-        rungs[rungs.count - 1].text += " " + text
+        items[items.count - 1].text += " " + text
       }
     }
-    for (index, rung) in rungs.enumerated() {
-      guard old.ladder.indices.contains(index) else {
-        report(rung.place, "the original has only \(old.ladder.count) hints")
+    for (index, item) in items.enumerated() {
+      guard original.ladder.indices.contains(index) else {
+        report(item.location, "the original has only \(original.ladder.count) hints")
         break
       }
-      if rung.text.isEmpty { report(rung.place, "this hint is empty") }
-      if old.ladder[index].hasPrefix(":"), rung.text != old.ladder[index] {
-        report(rung.place, "this hint is a command; keep it as \(old.ladder[index])")
+      if item.text.isEmpty { report(item.location, "this hint is empty") }
+      if original.ladder[index].hasPrefix(":"), item.text != original.ladder[index] {
+        report(item.location, "this hint is a command; keep it as \(original.ladder[index])")
       }
-      new.ladder[index] = rung.text
+      translation.ladder[index] = item.text
     }
-    if rungs.count < old.ladder.count {
-      miss(fence.line, "\(rungs.count) of \(old.ladder.count) hints are translated")
+    if items.count < original.ladder.count {
+      miss(fence.line, "\(items.count) of \(original.ladder.count) hints are translated")
     }
-    return new
+    return translation
   }
 }
 
 extension Block.Content {
   fileprivate var isStretch: Bool { if case .stretch = self { true } else { false } }
+
   fileprivate var goal: Goal? {
     get {
       switch self {

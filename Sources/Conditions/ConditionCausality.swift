@@ -1,20 +1,20 @@
 import Engine
 
-/// Checks the functions of two arguments: the causal order of two events, and the link between two nodes.
+/// Checks the two-argument functions: `happened_before`, `concurrent`, `link` and `reachable`.
 extension ConditionChecker {
   mutating func callOfTwo(
-    _ name: String, _ arguments: [Expression], at place: SourceLocation
+    _ name: String, _ arguments: [Expression], at location: SourceLocation
   ) throws(Diagnostic) -> Typed {
     guard arguments.count == 2 else {
-      throw error(place, "\"\(name)\" takes two arguments, found \(arguments.count)")
+      throw error(location, "\"\(name)\" takes two arguments, found \(arguments.count)")
     }
     switch name {
-    case "link": throw error(place, "\"link\" must be followed by a field: link(n1, n2).rtt")
+    case "link": throw error(location, "\"link\" must be followed by a field: link(n1, n2).rtt")
     case "reachable":
       let a = try node(arguments[0], of: name)
       let b = try node(arguments[1], of: name)
-      let isCut = try linkField(a, b, "cut", at: place)
-      return Typed(.all([try isUp(a, at: place), try isUp(b, at: place), .not(isCut.term)]), .bool)
+      let isCut = try linkField(a, b, "cut", at: location)
+      return Typed(.all([try isUp(a, at: location), try isUp(b, at: location), .not(isCut.term)]), .bool)
     default:
       let a = try stamp(arguments[0], of: name)
       let b = try stamp(arguments[1], of: name)
@@ -22,31 +22,34 @@ extension ConditionChecker {
     }
   }
 
+  /// Checks `link(a, b).field`. `start` is the location of `link`, and `location` is that of the field.
   mutating func link(
-    _ ends: [Expression], _ field: String, _ start: SourceLocation, at place: SourceLocation
+    _ endpoints: [Expression], _ field: String, _ start: SourceLocation, at location: SourceLocation
   ) throws(Diagnostic) -> Typed {
-    guard ends.count == 2 else {
-      throw error(start, "\"link\" takes two nodes, found \(ends.count): link(n1, n2).\(field)")
+    guard endpoints.count == 2 else {
+      throw error(start, "\"link\" takes two nodes, found \(endpoints.count): link(n1, n2).\(field)")
     }
-    return try linkField(try node(ends[0], of: "link"), try node(ends[1], of: "link"), field, at: place)
+    return try linkField(
+      try node(endpoints[0], of: "link"), try node(endpoints[1], of: "link"), field, at: location)
   }
 
   private mutating func linkField(
-    _ a: Term, _ b: Term, _ field: String, at place: SourceLocation
+    _ a: Term, _ b: Term, _ field: String, at location: SourceLocation
   ) throws(Diagnostic) -> Typed {
-    guard let links = scope.table(named: "links") else { throw error(place, "this system has no links") }
-    let index = try fieldIndex(field, of: links, at: place)
-    // The first two columns are the ends of the link.
+    guard let links = scope.table(named: "links") else { throw error(location, "this system has no links") }
+    let index = try fieldIndex(field, of: links, at: location)
+    // The first two columns are the link's endpoints.
     let table = slot("links", reading: [0, 1, index])
     return Typed(.linkField(a, b, table: table, field: index), links.fields[index].type)
   }
 
-  private mutating func isUp(_ node: Term, at place: SourceLocation) throws(Diagnostic) -> Term {
-    guard let nodes = scope.table(named: "nodes"), let name = nodes.index(of: "name") else {
-      throw error(place, "this system has no table of nodes")
+  private mutating func isUp(_ node: Term, at location: SourceLocation) throws(Diagnostic) -> Term {
+    guard let nodes = scope.table(named: "nodes"), let nameColumn = nodes.index(of: "name") else {
+      throw error(location, "this system has no table of nodes")
     }
-    let up = try fieldIndex("up", of: nodes, at: place)
-    return .nodeField(node, table: slot("nodes", reading: [name, up]), name: name, field: up)
+    let upColumn = try fieldIndex("up", of: nodes, at: location)
+    return .nodeField(
+      node, table: slot("nodes", reading: [nameColumn, upColumn]), name: nameColumn, field: upColumn)
   }
 
   private mutating func node(_ argument: Expression, of name: String) throws(Diagnostic) -> Term {
@@ -62,7 +65,7 @@ extension ConditionChecker {
     return value.term
   }
 
-  /// The vector clock stamp of a row of events, or a stamp itself.
+  /// Resolves an argument to a vector timestamp. A row variable stands for its `vector` field.
   private mutating func stamp(_ argument: Expression, of name: String) throws(Diagnostic) -> Term {
     if case .name(let row, nil) = argument.form, let frame = frames.last(where: { $0.names.contains(row) }) {
       guard let index = frame.table.index(of: "vector"), frame.table.fields[index].type == .clock else {
@@ -81,7 +84,8 @@ extension ConditionChecker {
 }
 
 extension Term {
-  /// Whether the value depends only on constants and on the bound rows. Such a value can never change.
+  /// Whether the term depends only on constants and bound rows, so that its value for a given row never
+  /// changes.
   var isOfRowsOnly: Bool {
     switch self {
     case .constant, .field, .seed: true
@@ -95,16 +99,20 @@ extension Term {
 }
 
 extension Value {
-  /// Whether an event with this vector clock happened before an event with the other one. Returns nil if the
-  /// values are not two vector clocks of the same length. Source: Fidge 1988, Mattern 1989.
+  /// Whether this vector timestamp happened before `other`, or nil unless both are vector clocks of the same
+  /// length.
+  ///
+  /// Source: Fidge 1988, Mattern 1989.
   func happenedBefore(_ other: Value) -> Bool? {
     guard case .clock(let a) = self, case .clock(let b) = other, a.count == b.count else { return nil }
     return a != b && zip(a, b).allSatisfy { $0 <= $1 }
   }
 }
 
-/// An incremental query over the events of a run, which examines each event or each pair of events once. A
-/// query over pairs stops after `ConditionLimits.pairedEvents` events, and may then have no value.
+/// An incremental query over a run's events that examines each event, or each pair, only once.
+///
+/// A query over pairs stops after `ConditionLimits.maxPairedEvents` events. If it's still undecided by then,
+/// it has no value.
 struct EventSearch: Equatable, Sendable {
   private var log = EventLog()
   private var seen = 0
@@ -112,27 +120,27 @@ struct EventSearch: Equatable, Sendable {
 
   func isSettled(_ quantifier: Quantifier) -> Bool { quantifier != .count && matches > 0 }
 
-  /// Returns the steps of the reading after it.
-  mutating func follow(_ rows: Rows, until quantifier: Quantifier, _ reading: Reading) -> Int {
-    guard !isSettled(quantifier) else { return reading.steps }
-    log.follow(reading.world)
-    var reading = reading
-    while seen < log.rows.count, !isSettled(quantifier), !reading.isCut,
+  /// Examines the events added since the last call, and returns the evaluation's updated step count.
+  mutating func follow(_ rows: Rows, until quantifier: Quantifier, _ evaluation: Reading) -> Int {
+    guard !isSettled(quantifier) else { return evaluation.steps }
+    log.follow(evaluation.world)
+    var evaluation = evaluation
+    while seen < log.rows.count, !isSettled(quantifier), !evaluation.isCut,
       !rows.isPair || seen <= ConditionLimits.pairedEvents
     {
       let row = log.rows[seen]
       if rows.isPair {
         for other in log.rows[..<seen] {
-          if reading.passes(rows.filter, [other, row]) { matches += 1 }
-          if reading.passes(rows.filter, [row, other]) { matches += 1 }
-          if isSettled(quantifier) || reading.isCut { break }
+          if evaluation.passes(rows.filter, [other, row]) { matches += 1 }
+          if evaluation.passes(rows.filter, [row, other]) { matches += 1 }
+          if isSettled(quantifier) || evaluation.isCut { break }
         }
-      } else if reading.passes(rows.filter, [row]) {
+      } else if evaluation.passes(rows.filter, [row]) {
         matches += 1
       }
       seen += 1
     }
-    return reading.steps
+    return evaluation.steps
   }
 
   func value(of quantifier: Quantifier) -> Value {
@@ -147,9 +155,9 @@ struct EventSearch: Equatable, Sendable {
 }
 
 extension Reading {
-  fileprivate mutating func passes(_ filter: Term?, _ bound: [[Value]]) -> Bool {
+  fileprivate mutating func passes(_ filter: Term?, _ boundRows: [[Value]]) -> Bool {
     guard let filter else { return true }
-    rows = bound
+    rows = boundRows
     return isTrue(filter)
   }
 }

@@ -1,12 +1,12 @@
 import Engine
 
 extension Lesson {
-  /// Flaws in the questions that don't stop the lesson from running.
+  /// Problems with the questions that don't stop the lesson from running.
   package var questionAdvice: [Diagnostic] {
     questions.compactMap(\.guessable) + steps.flatMap(Page.pages).misplacedPredictions
   }
 
-  /// Everything that `netsplit check` complains about in a lesson that parses.
+  /// Everything that `netsplit check` reports for a lesson that parses successfully.
   package var advice: [Diagnostic] { unmentionedConcepts + questionAdvice + missingRecap }
 
   private var missingRecap: [Diagnostic] {
@@ -20,8 +20,8 @@ extension Lesson {
       text.lowercased().replacing("**", with: "").replacing("-", with: " ").replacing("–", with: " ")
         .replacing(" + ", with: "+")
     }
-    let visible = steps.flatMap { [$0.title] + $0.blocks.flatMap(\.content.visibleText) }
-    let text = normalized(visible.joined(separator: "\n"))
+    let passages = steps.flatMap { [$0.title] + $0.blocks.flatMap(\.content.visibleText) }
+    let text = normalized(passages.joined(separator: "\n"))
     return header.concepts.filter { !text.contains(normalized($0)) }.map { concept in
       let message = "the text never mentions the concept \(quotedForMessage(concept)); teach it or remove it"
       return Diagnostic(line: 1, column: 1, message)
@@ -30,7 +30,7 @@ extension Lesson {
 }
 
 extension Block.Content {
-  /// What a learner reads.
+  /// The text that a learner sees.
   fileprivate var visibleText: [String] {
     switch self {
     case .say(let paragraph): [paragraph.markup()]
@@ -44,33 +44,36 @@ extension Block.Content {
 }
 
 extension [Page] {
-  /// Predictions that are scored by another run than the one that answers them.
+  /// Warnings for predictions that are scored by a different run than the one that answers them.
   fileprivate var misplacedPredictions: [Diagnostic] {
     indices.compactMap { index in
       guard case .question(let question, isPrediction: true) = self[index].task,
-        let next = self[index...].lazy.compactMap(\.runName).first
+        let scoringRun = self[index...].lazy.compactMap(\.runName).first
       else { return nil }
       let runs = question.options.flatMap { $0.truth?.runs ?? [] }
-      guard !runs.isEmpty, !runs.contains(next) else { return nil }
+      guard !runs.isEmpty, !runs.contains(scoringRun) else { return nil }
       return Diagnostic(
         line: question.options[0].line, column: 1,
-        "the run \(next) scores this prediction, but \(runs[0]) answers it: ask right before \(runs[0])")
+        "the run \(scoringRun) scores this prediction, but \(runs[0]) answers it: ask right before \(runs[0])"
+      )
     }
   }
 }
 
 extension Question {
-  /// The mistake that learners can guess the right option from its length.
+  /// A warning if the correct option is so much longer than the rest that learners could guess it.
   ///
-  /// Authors explain the right option more carefully than the others. Learners notice that sooner than they
-  /// notice what the question is about.
+  /// Authors tend to word the correct option more carefully than the others, and learners pick up on that
+  /// quickly.
   fileprivate var guessable: Diagnostic? {
-    guard let right = options.first(where: \.isRight) else { return nil }
-    let longest = options.filter { !$0.isRight }.map(\.text.count).max() ?? 0
-    // One more word does not stand out.
-    guard right.text.count > longest * 5 / 4, right.text.count > longest + 8 else { return nil }
+    guard let correctOption = options.first(where: \.isRight) else { return nil }
+    let longestDistractor = options.filter { !$0.isRight }.map(\.text.count).max() ?? 0
+    // A single extra word doesn't give the answer away.
+    guard correctOption.text.count > longestDistractor * 5 / 4,
+      correctOption.text.count > longestDistractor + 8
+    else { return nil }
     return Diagnostic(
-      line: right.line, column: 1,
+      line: correctOption.line, column: 1,
       "the right option is much longer than the others, so learners can guess it: shorten it, "
         + "or move words into its \"why:\"")
   }

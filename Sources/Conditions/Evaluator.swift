@@ -2,28 +2,30 @@ import Checkers
 import Engine
 import Sessions
 
-/// The other runs of a lesson, which `in_run` and the table `runs` read.
+/// Provides a lesson's other runs to `in_run` and the `runs` table.
 package protocol Runs {
   /// The names of the bookmarked runs, oldest first.
   var names: [String] { get }
-  /// Returns the value of a condition at the end of a run, observed from its start; nil without such a run.
+  /// Evaluates a condition over the named run and returns its final value, or nil if there's no such run.
   func final(of run: String, evaluating condition: CheckedCondition) -> Value?
 }
 
-/// Evaluates one condition during one run, and keeps what it needs of earlier events. A copy is a snapshot.
+/// Evaluates one condition over one run, remembering what it needs from earlier events. It's a value type, so
+/// a copy is a snapshot.
 ///
-/// Call `observe` at the start of the run and after every event and command. Then `value` is always right.
+/// Call `observe` at the start of the run and after every event and command to keep `value` up to date.
 package struct Evaluator: Equatable, Sendable {
   package let condition: CheckedCondition
   private var states: [TraceState]
-  /// The steps that are left for this run. Once there are none, the condition has no value.
+  /// The remaining step budget for this run. Once it runs out, the condition has no value.
   private var stepsLeft: Int
-  /// The steps that one evaluation may take.
+  /// The step budget for a single evaluation.
   private let mostSteps: Int
 
   package init(_ condition: CheckedCondition) {
     self.init(condition, mostSteps: ConditionLimits.evaluationSteps)
   }
+
   package init(_ condition: CheckedCondition, mostSteps: Int) {
     self.condition = condition
     self.mostSteps = mostSteps
@@ -31,42 +33,50 @@ package struct Evaluator: Equatable, Sendable {
     states = Array(repeating: TraceState(), count: condition.traced.count)
   }
 
-  /// Updates the state with the current world. Returns at once if the condition has no traced parts.
+  /// Updates the temporal terms from the current world. Does nothing if the condition has none.
   package mutating func observe(_ world: any World, evidence: LearnerState = LearnerState()) {
     guard !states.isEmpty, !isSettled, stepsLeft > 0 else { return }
-    var reading = Reading(condition, states, world, evidence, nil, mostSteps: mostSteps)
-    for (index, part) in condition.traced.enumerated() where !states[index].isSettled(part.kind) {
-      if case .linearizable(let key) = part.kind {
+    var evaluation = Reading(condition, states, world, evidence, nil, mostSteps: mostSteps)
+    for (index, term) in condition.traced.enumerated() where !states[index].isSettled(term.kind) {
+      if case .linearizable(let key) = term.kind {
         states[index].follow(key, in: world)
-        reading.states[index] = states[index]
+        evaluation.states[index] = states[index]
         continue
       }
-      if case .events(let quantifier, let rows) = part.kind {
-        reading.steps = states[index].follow(rows, until: quantifier, reading)
-        reading.states[index] = states[index]
-        if reading.isCut { return giveUp() }
+      if case .events(let quantifier, let rows) = term.kind {
+        evaluation.steps = states[index].follow(rows, until: quantifier, evaluation)
+        evaluation.states[index] = states[index]
+        guard !evaluation.isCut else {
+          giveUp()
+          return
+        }
         continue
       }
-      let isTrue = reading.isTrue(part.inner)
-      var isEarlier = false
-      if case .before(let other) = part.kind { isEarlier = !reading.isTrue(other) }
-      if reading.isCut { return giveUp() }
-      states[index].note(part.kind, isTrue, isEarlier, at: world.now)
-      reading.states[index] = states[index]
+      let isTrue = evaluation.isTrue(term.inner)
+      var isOtherFalse = false
+      if case .before(let other) = term.kind { isOtherFalse = !evaluation.isTrue(other) }
+      guard !evaluation.isCut else {
+        giveUp()
+        return
+      }
+      states[index].note(term.kind, isTrue, isOtherFalse, at: world.now)
+      evaluation.states[index] = states[index]
     }
-    stepsLeft -= reading.steps
+    stepsLeft -= evaluation.steps
   }
-  /// What was cut off says nothing about a moment, and the moment cannot be looked at later.
+
+  /// Makes the condition undefined for the rest of the run. An aborted evaluation leaves a gap in the history
+  /// that can't be filled in later.
   private mutating func giveUp() { stepsLeft = 0 }
 
-  /// The current value of the condition.
+  /// Returns the condition's current value, or `.none` if it's undefined or has exceeded its step budget.
   package func value(
     in world: any World, evidence: LearnerState = LearnerState(), runs: (any Runs)? = nil
   ) -> Value {
     guard stepsLeft > 0 else { return .none }
-    var reading = Reading(condition, states, world, evidence, runs, mostSteps: mostSteps)
-    let value = reading.value(condition.root)
-    return reading.isCut ? .none : value
+    var evaluation = Reading(condition, states, world, evidence, runs, mostSteps: mostSteps)
+    let value = evaluation.value(condition.root)
+    return evaluation.isCut ? .none : value
   }
 
   /// Whether the condition is true now. A missing value counts as false.
@@ -76,61 +86,65 @@ package struct Evaluator: Equatable, Sendable {
     value(in: world, evidence: evidence, runs: runs) == .bool(true)
   }
 
-  /// Whether no later event can change the state.
+  /// Whether every temporal term has reached its final value.
   private var isSettled: Bool {
     zip(condition.traced, states).allSatisfy { $1.isSettled($0.kind) }
   }
 }
 
-/// The state of one traced part. Each kind of part uses only some of the properties.
+/// What one temporal term remembers about the run. Each kind of term uses only some of the properties.
 struct TraceState: Equatable, Sendable {
-  /// Whether the condition has held (`ever`, `never`, `first`) or failed (`always`), or the value is final.
+  /// Whether the value is final: the condition has held (`ever`, `never`, `first`), has failed (`always`), or
+  /// the outcome is known (`before`, `at`).
   private var isDecided = false
-  /// `before`: the first condition held before the second one did. `at`: the value at that time.
+  /// For `before`, whether the first condition held before the second. For `at`, the value at that time.
   private var isFirst = false
-  /// `first`: the time at which the condition first held. `held`: the time since which it has held.
+  /// For `first`, when the condition first held. For `held`, when it last became true.
   private var since: Instant?
-  /// `linearizable`: the state of the checker after the operations so far.
+  /// For `linearizable`, the checker that has seen the operations so far.
   private var watch: OnlineChecker?
-  /// `events`: the progress of the search.
+  /// For `events`, the incremental search.
   private var search: EventSearch?
 
   func isSettled(_ kind: Traced.Kind) -> Bool {
     switch kind {
     case .held: false
-    case .events(let quantifier, _): search.map { $0.isSettled(quantifier) } ?? false
-    case .linearizable: watch.map { $0.verdict != .ok } ?? false
+    case .events(let quantifier, _): search?.isSettled(quantifier) == true
+    case .linearizable: if let watch { watch.verdict != .ok } else { false }
     default: isDecided
     }
   }
 
   /// Passes the new operations on a key to the linearizability checker.
   mutating func follow(_ key: String, in world: any World) {
-    var watch = watch ?? OnlineChecker(key: key, of: world)
-    watch.follow(OperationList(world))
-    self.watch = watch
+    var checker = watch ?? OnlineChecker(key: key, of: world)
+    checker.follow(OperationList(world))
+    watch = checker
   }
 
-  /// Examines the events that are new since the last call. Returns the steps of the reading after it.
-  mutating func follow(_ rows: Rows, until quantifier: Quantifier, _ reading: Reading) -> Int {
+  /// Examines the events added since the last call, and returns the evaluation's updated step count.
+  mutating func follow(_ rows: Rows, until quantifier: Quantifier, _ evaluation: Reading) -> Int {
     var search = search ?? EventSearch()
-    self.search = nil  // a second reference would cause a copy of all events
-    let steps = search.follow(rows, until: quantifier, reading)
+    // Drop the second reference, or copy-on-write would duplicate the whole event log.
+    self.search = nil
+    let steps = search.follow(rows, until: quantifier, evaluation)
     self.search = search
     return steps
   }
 
-  mutating func note(_ kind: Traced.Kind, _ isTrue: Bool, _ isEarlier: Bool, at now: Instant) {
+  /// Records whether the operand holds at `now`. `isOtherFalse` applies only to `before`, and refers to its
+  /// second operand.
+  mutating func note(_ kind: Traced.Kind, _ isTrue: Bool, _ isOtherFalse: Bool, at now: Instant) {
     switch kind {
     case .ever, .never: isDecided = isTrue
     case .always: isDecided = !isTrue
     case .first:
       isDecided = isTrue
       since = isTrue ? now : nil
-    case .held: since = isTrue ? since ?? now : nil
+    case .held: since = isTrue ? (since ?? now) : nil
     case .before:
-      isDecided = isTrue || !isEarlier
-      isFirst = isTrue && isEarlier
+      isDecided = isTrue || !isOtherFalse
+      isFirst = isTrue && isOtherFalse
     case .at(let time):
       if now - .zero <= time { isFirst = isTrue } else { isDecided = true }
     case .linearizable, .events: break
@@ -142,7 +156,7 @@ struct TraceState: Equatable, Sendable {
     case .ever: .bool(isDecided)
     case .always, .never: .bool(!isDecided)
     case .first: since.map { .time($0 - .zero) } ?? .none
-    case .held(let span): .bool(since.map { now - $0 >= span } ?? false)
+    case .held(let duration): if let since { .bool(now - since >= duration) } else { .bool(false) }
     case .before: .bool(isFirst)
     case .at(let time): now - .zero >= time ? .bool(isFirst) : .none
     case .events(let quantifier, _): search?.value(of: quantifier) ?? .none
@@ -156,7 +170,7 @@ struct TraceState: Equatable, Sendable {
   }
 }
 
-/// One evaluation of a condition in one world. It reads each table at most once.
+/// A single evaluation of a condition against one state of the world. It fetches each table at most once.
 struct Reading {
   let condition: CheckedCondition
   var states: [TraceState]
@@ -164,39 +178,45 @@ struct Reading {
   let evidence: LearnerState
   let runs: (any Runs)?
   private var tables: [[[Value]]?]
-  /// The current rows of the enclosing queries, outermost first.
+  /// The stack of rows bound by the enclosing queries, outermost first.
   var rows: [[Value]] = []
-  /// The number of terms that were evaluated so far.
+  /// The number of terms evaluated so far.
   var steps = 0
   private let mostSteps: Int
-  /// Whether the evaluation has ended before it was complete. Then no value of it means anything.
+
+  /// Whether the step budget has run out, in which case all results are meaningless.
   var isCut: Bool { steps >= mostSteps }
 
   init(
-    _ condition: CheckedCondition, _ states: [TraceState], _ world: any World, _ evidence: LearnerState,
+    _ condition: CheckedCondition, _ states: [TraceState], _ world: any World, _ learnerState: LearnerState,
     _ runs: (any Runs)?, mostSteps: Int
   ) {
     self.mostSteps = mostSteps
     self.condition = condition
     self.states = states
     self.world = world
-    self.evidence = evidence
+    self.evidence = learnerState
     self.runs = runs
     tables = Array(repeating: nil, count: condition.tables.count)
   }
 
   private mutating func table(_ index: Int) -> [[Value]] {
-    if let known = tables[index] { return known }
+    if let cachedRows = tables[index] { return cachedRows }
     let name = condition.tables[index]
-    let found =
+    let fetchedRows =
       ConditionScope.isAboutLearner(name)
       ? evidence.claims.filter { $0.claim.table == name }.map(\.row)
       : world.rows(of: name, columns: condition.columns[index]) ?? []
-    tables[index] = found
-    return found
+    tables[index] = fetchedRows
+    return fetchedRows
   }
 
   mutating func isTrue(_ term: Term) -> Bool { value(term) == .bool(true) }
+
+  private mutating func passes(_ filter: Term?) -> Bool {
+    guard let filter else { return true }
+    return isTrue(filter)
+  }
 
   mutating func value(_ term: Term) -> Value {
     steps += 1
@@ -205,12 +225,13 @@ struct Reading {
     case .constant(let value): return value
     case .field(let level, let index): return level < rows.count ? entry(index, of: rows[level]) : .none
     case .nodeField(let node, let table, let name, let field):
-      let wanted = value(node)
-      let row = self.table(table).first { entry(name, of: $0) == wanted }
+      let nodeName = value(node)
+      let row = self.table(table).first { entry(name, of: $0) == nodeName }
       return row.map { entry(field, of: $0) } ?? .none
     case .linkField(let from, let to, let table, let field):
-      let ends = [value(from), value(to)]
-      return self.table(table).first { Array($0.prefix(2)) == ends }.map { entry(field, of: $0) } ?? .none
+      let endpoints = [value(from), value(to)]
+      let row = self.table(table).first { Array($0.prefix(2)) == endpoints }
+      return row.map { entry(field, of: $0) } ?? .none
     case .global(let name): return world.global(name) ?? .none
     case .parameter(let name): return world.parameters.first { $0.name == name }?.value ?? .none
     case .now: return .time(world.now - .zero)
@@ -223,17 +244,17 @@ struct Reading {
     case .isNil(let inner): return .bool(value(inner) == .none)
     case .negative(let inner): return value(inner).negated
     case .magnitude(let inner): return value(inner).magnitude
-    case .binary(let symbol, let a, let b): return value(a).joined(symbol, with: value(b))
+    case .binary(let op, let a, let b): return value(a).joined(op, with: value(b))
     case .happenedBefore(let a, let b): return value(a).happenedBefore(value(b)).map(Value.bool) ?? .none
     case .concurrent(let a, let b):
       let a = value(a)
       let b = value(b)
       guard let isBefore = a.happenedBefore(b), let isAfter = b.happenedBefore(a) else { return .none }
       return .bool(!isBefore && !isAfter && a != b)
-    case .query(let quantifier, let over): return query(quantifier, over)
-    case .aggregate(let aggregate, let inner, let over, let zero):
+    case .query(let quantifier, let selection): return query(quantifier, selection)
+    case .aggregate(let aggregate, let inner, let selection, let zero):
       var values: [Value] = []
-      each(over) { values.append($0.value(inner)) }
+      each(selection) { values.append($0.value(inner)) }
       return aggregate.result(of: values, zero: zero)
     case .queryRuns, .aggregateRuns: return overRuns(term)
     case .traced(let index):
@@ -250,7 +271,7 @@ struct Reading {
 
   private func entry(_ index: Int, of row: [Value]) -> Value { index < row.count ? row[index] : .none }
 
-  /// Returns the logical negation. The negation of a missing value is missing too, so it does not hold.
+  /// Returns the logical negation. Negating a missing value yields a missing value.
   private func negated(_ value: Value) -> Value {
     if case .bool(let isTrue) = value { return .bool(!isTrue) }
     return .none
@@ -258,7 +279,7 @@ struct Reading {
 
   private func learner(_ term: Term) -> Value {
     switch term {
-    case .did(let verb): .bool(evidence.verbs.contains(verb))
+    case .did(let commandName): .bool(evidence.verbs.contains(commandName))
     case .answered(let id): .bool(evidence.answer(id) != nil)
     case .answer(let id): evidence.answer(id) ?? .none
     case .goal(let id): .bool(evidence.goals.contains(id))
@@ -268,53 +289,54 @@ struct Reading {
     }
   }
 
-  /// Calls the body for each row or pair that passes the filter. The body finds the rows on the stack.
-  private mutating func each(_ over: Rows, finished: Bool = false, _ body: (inout Reading) -> Void) {
-    let all = table(over.table)
+  /// Calls `body` for each row or pair that passes the filter, with those rows pushed on the stack.
+  private mutating func each(_ selection: Rows, finished: Bool = false, _ body: (inout Reading) -> Void) {
+    let allRows = table(selection.table)
     let depth = rows.count
     defer { rows.removeLast(rows.count - depth) }
-    for (i, row) in all.enumerated() {
+    for (i, row) in allRows.enumerated() {
       if isCut { return }
-      if finished, let status = over.status, entry(status, of: row) == .text("pending") { continue }
+      if finished, let status = selection.status, entry(status, of: row) == .text("pending") { continue }
       rows.append(row)
-      if over.isPair {
-        for (j, other) in all.enumerated() where i != j && !isCut {
+      if selection.isPair {
+        for (j, other) in allRows.enumerated() where i != j && !isCut {
           rows.append(other)
-          if over.filter.map({ isTrue($0) }) ?? true { body(&self) }
+          if passes(selection.filter) { body(&self) }
           rows.removeLast()
         }
-      } else if over.filter.map({ isTrue($0) }) ?? true {
+      } else if passes(selection.filter) {
         body(&self)
       }
       rows.removeLast()
     }
   }
 
-  private mutating func query(_ quantifier: Quantifier, _ over: Rows) -> Value {
+  private mutating func query(_ quantifier: Quantifier, _ selection: Rows) -> Value {
     if quantifier == .any || quantifier == .no {
-      return .bool(hasRow(over) == (quantifier == .any))
+      return .bool(hasRow(selection) == (quantifier == .any))
     }
     var count = 0
-    each(over, finished: quantifier == .share) { _ in count += 1 }
+    each(selection, finished: quantifier == .share) { _ in count += 1 }
     if quantifier == .count { return .int(count) }
-    var whole = 0
-    let unfiltered = Rows(
-      table: over.table, isPair: over.isPair, level: over.level, filter: nil, status: over.status)
-    each(unfiltered, finished: true) { _ in whole += 1 }
-    return whole == 0 ? .none : .number(Double(count) / Double(whole))
+    var total = 0
+    let unfilteredSelection = Rows(
+      table: selection.table, isPair: selection.isPair, level: selection.level, filter: nil,
+      status: selection.status)
+    each(unfilteredSelection, finished: true) { _ in total += 1 }
+    return total == 0 ? .none : .number(Double(count) / Double(total))
   }
 
-  /// Whether at least one row or pair passes the filter. The search stops at the first match.
-  private mutating func hasRow(_ over: Rows) -> Bool {
-    let all = table(over.table)
-    guard let filter = over.filter else { return all.count > (over.isPair ? 1 : 0) }
+  /// Whether any row or pair passes the filter. Stops at the first match.
+  private mutating func hasRow(_ selection: Rows) -> Bool {
+    let allRows = table(selection.table)
+    guard let filter = selection.filter else { return allRows.count > (selection.isPair ? 1 : 0) }
     let depth = rows.count
     defer { rows.removeLast(rows.count - depth) }
-    for (i, row) in all.enumerated() {
+    for (i, row) in allRows.enumerated() {
       if isCut { return false }
       rows.append(row)
-      if over.isPair {
-        for (j, other) in all.enumerated() where i != j && !isCut {
+      if selection.isPair {
+        for (j, other) in allRows.enumerated() where i != j && !isCut {
           rows.append(other)
           if isTrue(filter) { return true }
           rows.removeLast()
@@ -329,22 +351,21 @@ struct Reading {
 
   private func overRuns(_ term: Term) -> Value {
     guard let runs else { return .none }
-    let matching = { (filter: CheckedCondition?) -> [String] in
-      runs.names.filter { run in
-        filter.map { runs.final(of: run, evaluating: $0) == .bool(true) } ?? true
-      }
+    let matchingRuns = { (filter: CheckedCondition?) -> [String] in
+      guard let filter else { return runs.names }
+      return runs.names.filter { runs.final(of: $0, evaluating: filter) == .bool(true) }
     }
     switch term {
     case .queryRuns(let quantifier, let filter):
-      let count = matching(filter).count
+      let count = matchingRuns(filter).count
       switch quantifier {
       case .any: return .bool(count > 0)
       case .no: return .bool(count == 0)
       case .count: return .int(count)
       case .share: return runs.names.isEmpty ? .none : .number(Double(count) / Double(runs.names.count))
       }
-    case .aggregateRuns(let aggregate, let asked, let filter, let zero):
-      let values = matching(filter).map { runs.final(of: $0, evaluating: asked) ?? .none }
+    case .aggregateRuns(let aggregate, let runValue, let filter, let zero):
+      let values = matchingRuns(filter).map { runs.final(of: $0, evaluating: runValue) ?? .none }
       return aggregate.result(of: values, zero: zero)
     default: return .none
     }
@@ -352,19 +373,21 @@ struct Reading {
 }
 
 extension [Evaluator] {
-  /// Updates the state of each evaluator with the current world.
+  /// Updates every evaluator from the current world.
   package mutating func observe(_ world: any World, evidence: LearnerState = LearnerState()) {
     for index in indices { self[index].observe(world, evidence: evidence) }
   }
 }
 
-/// Evaluates several conditions during the same run.
+/// An observer that keeps several conditions up to date over one run.
 package struct FollowedConditions: Observer {
   package private(set) var evaluators: [Evaluator]
   package var evidence: LearnerState
+
   package init(_ conditions: [CheckedCondition], evidence: LearnerState = LearnerState()) {
     evaluators = conditions.map(Evaluator.init)
     self.evidence = evidence
   }
+
   package mutating func observe(_ world: any World) { evaluators.observe(world, evidence: evidence) }
 }

@@ -1,27 +1,29 @@
 import Engine
 
-/// A position in a text file. Line and column start at 1, and a column is one character.
+/// A position in a text file. Lines and columns start at 1, and columns count characters.
 package struct SourceLocation: Hashable, Comparable, Sendable {
   package var line: Int
   package var column: Int
+
   package init(_ line: Int, _ column: Int) {
     self.line = line
     self.column = column
   }
+
   package static func < (a: SourceLocation, b: SourceLocation) -> Bool {
     (a.line, a.column) < (b.line, b.column)
   }
 }
 
-/// The syntax tree of a condition, with one form for each production of the grammar.
+/// A node in the syntax tree of a condition, with one form for each production of the grammar.
 ///
-/// Equality ignores the places: two expressions are equal if their forms are.
+/// Equality and hashing ignore source locations.
 package struct Expression: Sendable {
   package indirect enum Form: Hashable, Sendable {
-    /// A number with or without a unit, a text, `true`, `false` or `nil`.
+    /// A number with an optional unit, a string, `true`, `false` or `nil`.
     case literal(Value)
     case list([Expression])
-    /// A bare name, or a function with its arguments.
+    /// A bare name if `arguments` is nil, and otherwise a function call.
     case name(String, arguments: [Expression]?)
     case member(Expression, String, arguments: [Expression]?)
     case either([Expression])
@@ -37,15 +39,17 @@ package struct Expression: Sendable {
     case at(Value, Expression)
     case inRun(String, Expression)
   }
+
   package let form: Form
   package let place: SourceLocation
-  /// The number of nodes, and of levels, in this tree.
+  /// The number of nodes in this subtree.
   package let size: Int
+  /// The height of this subtree; 1 for a leaf.
   package let depth: Int
 
-  package init(_ form: Form, at place: SourceLocation) {
+  package init(_ form: Form, at location: SourceLocation) {
     self.form = form
-    self.place = place
+    self.place = location
     let children = form.children
     size = children.reduce(1) { $0 + $1.size }
     depth = children.reduce(0) { max($0, $1.depth) } + 1
@@ -68,31 +72,34 @@ extension Expression.Form {
       .at(_, let inner), .inRun(_, let inner):
       [inner]
     case .binary(_, let left, let right), .before(let left, let right): [left, right]
-    case .query(_, let over): over.filter.map { [$0] } ?? []
-    case .aggregate(_, let value, let over): [value] + (over.filter.map { [$0] } ?? [])
+    case .query(_, let source): [source.filter].compactMap(\.self)
+    case .aggregate(_, let value, let source): [value, source.filter].compactMap(\.self)
     }
   }
 }
 
-/// The rows that a query ranges over, such as `a, b in nodes where a.term == b.term`.
+/// The rows that a query ranges over, as written: `a, b in nodes where a.term == b.term`.
 package struct Over: Hashable, Sendable {
-  /// The names for the current row. Two names mean all ordered pairs of different rows.
+  /// The row variables. With two, the query ranges over all ordered pairs of distinct rows.
   package let names: [String]
   package let table: String
   package let filter: Expression?
-  /// The position of the table's name.
+  /// The location of the table's name.
   package let place: SourceLocation
+
   package init(
-    _ names: [String] = [], in table: String, where filter: Expression? = nil, at place: SourceLocation
+    _ names: [String] = [], in table: String, where filter: Expression? = nil, at location: SourceLocation
   ) {
     self.names = names
     self.table = table
     self.filter = filter
-    self.place = place
+    self.place = location
   }
+
   package static func == (a: Over, b: Over) -> Bool {
     a.names == b.names && a.table == b.table && a.filter == b.filter
   }
+
   package func hash(into hasher: inout Hasher) {
     hasher.combine(names)
     hasher.combine(table)
@@ -100,7 +107,7 @@ package struct Over: Hashable, Sendable {
   }
 }
 
-/// A binary operator of a condition.
+/// A binary operator in a condition.
 package enum Operator: String, Hashable, Sendable, CaseIterable {
   case equal = "==", notEqual = "!=", less = "<", atMost = "<=", more = ">", atLeast = ">="
   case isIn = "in", contains = "contains"
@@ -111,11 +118,14 @@ package enum Operator: String, Hashable, Sendable, CaseIterable {
   var isProduct: Bool { self == .times || self == .divided || self == .remainder }
 }
 
+/// What a query computes from the rows that match its filter.
 package enum Quantifier: String, Hashable, Sendable, CaseIterable { case any, no, count, share }
 
+/// A function that reduces the values of many rows to one.
 package enum Aggregate: String, Hashable, Sendable, CaseIterable {
   case sum, min, max, avg, p50, p90, p99, distinct
 }
 
-/// An operator over all events up to now: whether a condition held once, always or never, or when first.
+/// An operator that looks back over the run: whether a condition ever, always or never held, or when it first
+/// did.
 package enum TemporalOperator: String, Hashable, Sendable, CaseIterable { case ever, always, never, first }

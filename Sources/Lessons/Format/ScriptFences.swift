@@ -2,17 +2,17 @@ import Conditions
 import Engine
 import Sessions
 
-/// Parses the fences about runs: scripts, solutions, allowed commands and contrasts.
+/// Parses the fences that set up runs: `run`, `solution`, `do` and `contrast`.
 extension LessonReader {
   mutating func scriptedRun(_ fence: LessonSource.Fence) -> ScriptedRun? {
     let lines = statements(fence)
     if let first = lines.first, first.text.hasPrefix("from ") || first.text == "from" {
       guard first.text.words.map(\.text) == ["from", "solution"], lines.count == 1 else {
-        report(first.place, "\"from solution\" must be the only thing in this run")
+        report(first.location, "\"from solution\" must be the only thing in this run")
         return nil
       }
       guard let goal = goalsSoFar.last else {
-        report(first.place, "from solution needs a goal before it")
+        report(first.location, "from solution needs a goal before it")
         return nil
       }
       return fence.id.map { ScriptedRun(name: $0, script: Script(), solutionOf: goal) }
@@ -23,11 +23,11 @@ extension LessonReader {
 
   mutating func solution(_ fence: LessonSource.Fence) -> Solution? {
     guard let id = fence.id else { return nil }
-    let before = problems.count
-    var views: [Timed<String>] = []
+    let problemCount = problems.count
+    var viewCommands: [Timed<String>] = []
     var claims: [Timed<Claim>] = []
     var bookmarks: [Timed<String>] = []
-    var rest: [LessonSource.Line] = []
+    var scriptLines: [LessonSource.Line] = []
     for line in fence.lines {
       do {
         if let claim = try claim(line) {
@@ -35,31 +35,33 @@ extension LessonReader {
         } else if let bookmark = try bookmark(line) {
           bookmarks.append(bookmark)
         } else if let view = try view(line) {
-          views.append(view)
+          viewCommands.append(view)
         } else {
-          rest.append(line)
+          scriptLines.append(line)
         }
       } catch {
         report([error])
       }
     }
-    let script = script(LessonSource.Fence(words: fence.words, line: fence.line, lines: rest))
+    let script = script(LessonSource.Fence(words: fence.words, line: fence.line, lines: scriptLines))
     guard goals.contains(id) else {
       let column = fence.words[1].column
       report(fence.line, column, "there is no goal \(quotedForMessage(id))\(didYouMean(id, among: goals))")
       return nil
     }
-    guard problems.count == before, let script else { return nil }
+    guard problems.count == problemCount, let script else { return nil }
     return Solution(
-      goal: id, script: script, views: sortedByPosition(views), claims: sortedByPosition(claims),
+      goal: id, script: script, views: sortedByPosition(viewCommands), claims: sortedByPosition(claims),
       bookmarks: sortedByPosition(bookmarks))
   }
 
-  /// Returns the command of a timed line, such as `bookmark` in `3s bookmark one`.
+  /// Returns the command name in a timed line, such as `bookmark` in `3s bookmark one`.
   private func verb(of line: LessonSource.Line) -> String? {
     let words = line.text.words.map(\.text)
     return words.dropFirst(words.first == "at" ? 2 : 1).first
   }
+
+  /// Whether a `solution` fence bookmarks its run.
   func keepsRun(_ fence: LessonSource.Fence) -> Bool { fence.lines.contains { verb(of: $0) == "bookmark" } }
 
   /// Parses a line such as `3s bookmark one`. Returns nil for any other line.
@@ -73,7 +75,7 @@ extension LessonReader {
     return Timed(position, name.text)
   }
 
-  /// The view commands that a solution may contain. They do not change the run.
+  /// The view commands that a solution can contain. They don't affect the run.
   private static let views = [
     "play", "pause", "speed", "step", "seek", "mark", "select", "focus", "zoom", "view", "scale",
     "node-view", "why",
@@ -81,7 +83,7 @@ extension LessonReader {
 
   /// Parses a line such as `3s label n1 3 n2 5 before`. Returns nil for any other line.
   private func claim(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<Claim>? {
-    guard verb(of: line).map(Claim.verbs.contains) == true else { return nil }
+    guard let name = verb(of: line), Claim.verbs.contains(name) else { return nil }
     var reader = try TokenReader(line.text, line: line.number)
     let position = try reader.position()
     var start = reader
@@ -101,32 +103,32 @@ extension LessonReader {
   /// Parses a timed line with a view command. Returns nil for any other line.
   private func view(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<String>? {
     guard let first = line.text.words.first?.text, first == "at" || first.first?.isNumber == true,
-      let verb = verb(of: line), Self.views.contains(verb)
+      let name = verb(of: line), Self.views.contains(name)
     else { return nil }
     var reader = try TokenReader(line.text, line: line.number)
     let position = try reader.position()
     _ = try reader.bare("a command")
-    if verb == "step", reader.take(word: "back") {
+    if name == "step", reader.take(word: "back") {
       try reader.expectEnd()
       return Timed(position, "step_back")
     }
-    if verb == "node-view" {
+    if name == "node-view" {
       let nodes = scenario?.roster.nodes ?? []
       let token = try reader.bare("a node", among: nodes)
       guard nodes.isEmpty || nodes.contains(token.text) else {
         throw reader.unexpected("a node (\(listed(nodes)))", at: token, among: nodes)
       }
-    } else if !reader.isAtEnd, verb != "step" {
+    } else if !reader.isAtEnd, name != "step" {
       _ = reader.take()
     }
     try reader.expectEnd()
-    return Timed(position, verb.replacing("-", with: "_"))
+    return Timed(position, name.replacing("-", with: "_"))
   }
 
   private mutating func script(_ fence: LessonSource.Fence) -> Script? {
     guard let commands else { return nil }
     var reader = ScriptReader(text: commands)
-    let before = problems.count
+    let problemCount = problems.count
     for line in fence.lines {
       do {
         try reader.read(line.text, line: line.number)
@@ -134,11 +136,11 @@ extension LessonReader {
         report([error])
       }
     }
-    guard problems.count == before else { return nil }
+    guard problems.count == problemCount else { return nil }
     do {
       let script = try reader.finish()
-      let last = max(script.until?.instant ?? .zero, script.commands.last?.position.instant ?? .zero)
-      if last - .zero > LessonLimits.runTime {
+      let end = max(script.until?.instant ?? .zero, script.commands.last?.position.instant ?? .zero)
+      if end - .zero > LessonLimits.runTime {
         report(
           fence.line, 1,
           "this \(fence.verb) lasts longer than \(LessonLimits.runTime.text), the limit for a lesson")
@@ -155,80 +157,81 @@ extension LessonReader {
     }
   }
 
-  /// The name that `reset:` gives to the learner's run.
-  static func resetName(_ fence: LessonSource.Fence) -> (text: String, place: SourceLocation)? {
+  /// Returns the run name from a `do` fence's `reset:` line, if it has one.
+  static func resetName(_ fence: LessonSource.Fence) -> (text: String, location: SourceLocation)? {
     for line in fence.lines where line.text.trimmed.hasPrefix("reset:") {
       guard let word = line.text.words.last, word.text != "reset:" else { continue }
-      let text = word.text.hasPrefix("reset:") ? String(word.text.dropFirst(6)) : word.text
+      let text = word.text.hasPrefix("reset:") ? String(word.text.dropFirst("reset:".count)) : word.text
       return (text, SourceLocation(line.number, word.column))
     }
     return nil
   }
 
   mutating func allowed(_ fence: LessonSource.Fence) -> Allowed? {
-    var out = Allowed()
-    var keys: [String] = []
-    for (text, place) in statements(fence) {
-      let (key, rest, start) = keyed(text, at: place) ?? ("", "", place)
+    var activity = Allowed()
+    var seenKeys: [String] = []
+    for (text, location) in statements(fence) {
+      let (key, rest, start) = keyed(text, at: location) ?? ("", "", location)
       switch key {
-      case "allow": out.commands = commandNames(rest, at: start)
+      case "allow": activity.commands = commandNames(rest, at: start)
       case "reset":
         if !rest.isIdentifier(dashes: false) { report(start, "reset: needs the name of one run") }
-        out.reset = rest
+        activity.reset = rest
       case "keep":
         if rest != "settings" { report(start, "write this line as keep: settings") }
-        out.keepsSettings = true
-      case "with": out.setting = setting(rest, at: start, after: "with")
-      case "workload": out.workload = workload(rest, at: start)
+        activity.keepsSettings = true
+      case "with": activity.setting = setting(rest, at: start, after: "with")
+      case "workload": activity.workload = workload(rest, at: start)
       case "start":
         if rest != "playing" { report(start, "write this line as start: playing") }
-        out.startsPlaying = true
+        activity.startsPlaying = true
       default:
         report(
-          place, "a line in a do fence starts with try:, allow:, reset:, keep:, with:, workload: or start:")
+          location, "a line in a do fence starts with try:, allow:, reset:, keep:, with:, workload: or start:"
+        )
         continue
       }
-      if keys.contains(key) { report(place, "\(key): appears twice") }
-      keys.append(key)
+      if seenKeys.contains(key) { report(location, "\(key): appears twice") }
+      seenKeys.append(key)
     }
-    if out.reset == nil, let key = ["keep", "with", "workload"].first(where: keys.contains) {
+    if activity.reset == nil, let key = ["keep", "with", "workload"].first(where: seenKeys.contains) {
       report(fence.line, 1, "\(key): needs reset: NAME, the run that it applies to")
     }
-    return out
+    return activity
   }
 
   private mutating func commandNames(_ text: String, at start: SourceLocation) -> [String] {
     if text.isEmpty { report(start, "allow: needs command names; omit it to allow everything") }
     for (word, column) in text.words where !Verbs.all.contains(word.replacing("-", with: "_")) {
-      let near = didYouMean(word, among: Verbs.all)
-      report(start.line, start.column + column - 1, "\(quotedForMessage(word)) is not a command\(near)")
+      let suggestion = didYouMean(word, among: Verbs.all)
+      report(start.line, start.column + column - 1, "\(quotedForMessage(word)) is not a command\(suggestion)")
     }
     return text.words.map { $0.text.replacing("-", with: "_") }.filter(Verbs.all.contains)
   }
 
   /// Parses one line of a script, such as `every 500ms until 5m op client read greeting`.
   private mutating func workload(_ text: String, at start: SourceLocation) -> [Timed<Command>] {
-    // The padding keeps the columns in error messages right.
+    // Pad the line so that diagnostics report the right columns.
     let line = LessonSource.Line(
       number: start.line, text: String(repeating: " ", count: start.column - 1) + text)
-    return script(LessonSource.Fence(words: [("workload", 1)], line: start.line, lines: [line]))?.commands
-      ?? []
+    let fence = LessonSource.Fence(words: [("workload", 1)], line: start.line, lines: [line])
+    return script(fence)?.commands ?? []
   }
 
   /// Parses a setting such as `set rule majority`.
-  mutating func setting(_ text: String, at place: SourceLocation, after key: String) -> Command? {
+  mutating func setting(_ text: String, at location: SourceLocation, after key: String) -> Command? {
     guard let commands else { return nil }
     do {
-      let found = try commands.parse(text, at: place.line, column: place.column)
-      if case .set = found { return found }
-      report(place, "use set to change a setting: \(key): set NAME VALUE")
+      let command = try commands.parse(text, at: location.line, column: location.column)
+      if case .set = command { return command }
+      report(location, "use set to change a setting: \(key): set NAME VALUE")
     } catch {
       report([error])
     }
     return nil
   }
 
-  /// The name that a contrast gives to its run.
+  /// Returns the name of the run that a `contrast` fence creates.
   static func contrastName(_ fence: LessonSource.Fence) -> String? {
     for line in fence.lines {
       let words = line.text.words.map(\.text)
@@ -240,32 +243,32 @@ extension LessonReader {
   /// Parses a line such as `replay alone as majority with set rule majority`.
   mutating func contrast(_ fence: LessonSource.Fence) -> ReplayWithChange? {
     let lines = statements(fence)
-    guard let (text, place) = lines.first, lines.count == 1 else {
+    guard let (text, location) = lines.first, lines.count == 1 else {
       report(fence.line, 1, "a contrast has one line: replay RUN as RUN with COMMAND")
       return nil
     }
     let words = text.words
     guard words.count > 5, words[0].text == "replay", words[2].text == "as", words[4].text == "with" else {
-      report(place, "write this line as replay RUN as RUN with COMMAND")
+      report(location, "write this line as replay RUN as RUN with COMMAND")
       return nil
     }
     let original = words[1].text
     let name = words[3].text
-    let known = runsHere.filter { $0 != name }
-    if !known.contains(original) {
-      let near = didYouMean(original, among: known)
-      let message = "no run \(quotedForMessage(original)) is defined before this line\(near)"
-      report(place.line, place.column + words[1].column - 1, message)
+    let earlierRuns = runsHere.filter { $0 != name }
+    if !earlierRuns.contains(original) {
+      let suggestion = didYouMean(original, among: earlierRuns)
+      let message = "no run \(quotedForMessage(original)) is defined before this line\(suggestion)"
+      report(location.line, location.column + words[1].column - 1, message)
     }
     if !name.isIdentifier(dashes: false) {
-      let column = place.column + words[3].column - 1
-      report(place.line, column, "\(quotedForMessage(name)) is not a valid run name")
+      let column = location.column + words[3].column - 1
+      report(location.line, column, "\(quotedForMessage(name)) is not a valid run name")
     }
     let column = words[5].column
     guard let commands else { return nil }
     do {
       let command = try commands.parse(
-        String(text.dropFirst(column - 1)), at: place.line, column: place.column + column - 1)
+        String(text.dropFirst(column - 1)), at: location.line, column: location.column + column - 1)
       return ReplayWithChange(original: original, name: name, command: command)
     } catch {
       report([error])

@@ -1,0 +1,402 @@
+import Engine
+
+/// Resolves names, fields, function calls and queries.
+extension ConditionChecker {
+  /// Returns everything that a bare name could refer to here, except a symbol of the expected type. Fields of
+  /// enclosing queries shadow all other names.
+  ///
+  /// - Returns: Each meaning, with a description for error messages such as "a node".
+  package func candidates(_ name: String) -> [(meaning: Typed, kind: String)] {
+    var meanings: [(Typed, String)] = []
+    let anonymousFrames = frames.filter { $0.names.isEmpty && $0.table.index(of: name) != nil }
+    for frame in anonymousFrames.isEmpty ? frames : anonymousFrames {
+      guard let index = frame.table.index(of: name) else { continue }
+      let field = frame.table.fields[index]
+      meanings.append(
+        (Typed(.field(level: frame.level, index: index), field.type), "a field of \(frame.table.name)"))
+    }
+    if !meanings.isEmpty { return meanings }
+    if scope.roster.names.contains(name) {
+      meanings.append((Typed(.constant(.text(name)), .node), "a node"))
+    }
+    if let global = scope.schema.globals.first(where: { $0.name == name }) {
+      meanings.append((Typed(.global(name), global.type), "a run-wide metric"))
+    } else if name == "now" {
+      meanings.append((Typed(.now, .time), "the time"))
+    } else if name == "seed" {
+      meanings.append((Typed(.seed, .int), "the seed"))
+    }
+    let parameter = scope.schema.parameters.first { $0.name == name }
+    if let parameter, !scope.schema.globals.contains(where: { $0.name == name }) {
+      meanings.append((Typed(.parameter(name), parameter.type), "a setting"))
+    }
+    if scope.goals.contains(name) { meanings.append((Typed(.goal(name), .bool), "a goal")) }
+    if name == "tries" { meanings.append((Typed(.tries, .int), "the number of tries")) }
+    if name == "idle" { meanings.append((Typed(.idle, .time), "the idle time")) }
+    return meanings
+  }
+
+  /// Resolves a bare name. Throws if the name is unknown or ambiguous.
+  mutating func bare(
+    _ name: String, at location: SourceLocation, expecting expected: ValueType?
+  ) throws(Diagnostic) -> Typed {
+    if frames.contains(where: { $0.names.contains(name) }) {
+      throw error(location, "\"\(name)\" is a row; write \(name). and a field")
+    }
+    var meanings = candidates(name)
+    if case .symbol(let words) = expected, words.contains(name) {
+      meanings.append((Typed(.constant(.text(name)), .symbol(words)), "a word"))
+    }
+    if let expected {
+      let compatibleMeanings = meanings.filter { $0.meaning.type.isComparable(to: expected) }
+      if !compatibleMeanings.isEmpty { meanings = compatibleMeanings }
+    }
+    guard let first = meanings.first else { throw unknown(name, at: location, expecting: expected) }
+    guard meanings.count == 1 else { throw ambiguous(name, meanings, at: location) }
+    if case .field(let level, let index) = first.meaning.term,
+      let frame = frames.first(where: { $0.level == level })
+    {
+      guard frame.isPair else { return Typed(field(index, of: frame), first.meaning.type) }
+      let a = frame.names[0]
+      let b = frame.names[1]
+      throw error(location, "\"\(name)\" is ambiguous; write \(a).\(name) or \(b).\(name)")
+    }
+    try noteEvidence(first.meaning.term, name, at: location)
+    return first.meaning
+  }
+
+  private func ambiguous(
+    _ name: String, _ meanings: [(meaning: Typed, kind: String)], at location: SourceLocation
+  ) -> Diagnostic {
+    let problem = "\"\(name)\" may be \(meanings.map(\.kind).joined(separator: " or "))"
+    let includesSymbol = meanings.contains { meaning, _ in
+      if case .constant = meaning.term { meaning.type != .node } else { false }
+    }
+    if includesSymbol { return error(location, "\(problem); put the word in quotes: \"\(name)\"") }
+    if meanings.allSatisfy({ if case .field = $0.meaning.term { true } else { false } }) {
+      return error(
+        location, "\(problem); name the row: x in \(frames.last?.table.name ?? "") where x.\(name)")
+    }
+    return error(location, "\(problem); rename one of them")
+  }
+
+  private func unknown(_ name: String, at location: SourceLocation, expecting expected: ValueType?)
+    -> Diagnostic
+  {
+    if case .symbol(let words) = expected { return unknownWord(name, words, at: location) }
+    var knownNames = frames.reversed().flatMap { $0.table.fields.map(\.name) } + scope.roster.names
+    knownNames += scope.schema.globals.map(\.name) + scope.schema.parameters.map(\.name) + scope.goals
+    knownNames += ["now", "seed", "tries", "idle"]
+    let suggestion = didYouMean(name, among: knownNames)
+    if suggestion.isEmpty, expected == .text {
+      return error(location, "unknown name \"\(name)\"; strings need quotes: \"\(name)\"")
+    }
+    return error(location, "unknown name \"\(name)\"\(suggestion)")
+  }
+
+  /// Records that the condition reads the learner's state, if `term` does. That's an error inside `in_run`.
+  mutating func noteEvidence(_ term: Term, _ name: String, at location: SourceLocation) throws(Diagnostic) {
+    switch term {
+    case .did, .answered, .answer, .goal, .tries, .idle: break
+    default: return
+    }
+    guard !isInRun else {
+      throw error(location, "\"\(name)\" is about the learner and can't be used inside in_run")
+    }
+    readsEvidence = true
+  }
+
+  // MARK: Fields of rows and nodes
+
+  /// Resolves `base.name`, where `base` is a row variable, a node or `link(a, b)`.
+  mutating func member(
+    _ base: Expression, _ name: String, _ arguments: [Expression]?, at location: SourceLocation
+  ) throws(Diagnostic) -> Typed {
+    guard arguments == nil else { throw error(location, "fields don't take arguments; write .\(name)") }
+    if case .name(let row, nil) = base.form, let frame = frames.last(where: { $0.names.contains(row) }) {
+      let index = try fieldIndex(name, of: frame.table, at: location)
+      return Typed(field(index, of: frame, row: row), frame.table.fields[index].type)
+    }
+    if case .name("link", let endpoints?) = base.form {
+      return try link(endpoints, name, base.place, at: location)
+    }
+    let value = try check(base, expecting: .node)
+    guard value.type == .node else {
+      throw error(location, "expected a node or a row before \".\(name)\", found \(value.type.described)")
+    }
+    guard let nodes = scope.table(named: "nodes"), let nameColumn = nodes.index(of: "name") else {
+      throw error(location, "this system has no table of nodes")
+    }
+    if case .constant(.text(let client)) = value.term,
+      scope.roster.clients.contains(where: { $0.name == client })
+    {
+      throw error(base.place, "\(client) is a client; only nodes have fields")
+    }
+    let index = try fieldIndex(name, of: nodes, at: location)
+    let term = Term.nodeField(
+      value.term, table: slot("nodes", reading: [nameColumn, index]), name: nameColumn, field: index)
+    return Typed(term, nodes.fields[index].type)
+  }
+
+  func fieldIndex(
+    _ name: String, of table: TableSchema, at location: SourceLocation
+  ) throws(Diagnostic) -> Int {
+    if let index = table.index(of: name) { return index }
+    let suggestion = didYouMean(name, among: table.fields.map(\.name))
+    throw error(location, "\(table.name) has no field \"\(name)\"\(suggestion)")
+  }
+
+  /// Returns the term for a field of a query's current row. `row` is the row variable, if one was written.
+  mutating func field(_ index: Int, of frame: Frame, row: String? = nil) -> Term {
+    _ = slot(frame.table.name, reading: [index])
+    return .field(level: frame.level + (row.flatMap(frame.names.firstIndex) ?? 0), index: index)
+  }
+
+  /// Records that the condition reads the given columns, and returns the table's index in `tables`.
+  mutating func slot(_ table: String, reading columnIndices: [Int]) -> Int {
+    let index = tables.firstIndex(of: table) ?? tables.count
+    if index == tables.count {
+      tables.append(table)
+      columns.append(.none)
+    }
+    for column in columnIndices { columns[index].insert(column) }
+    return index
+  }
+
+  // MARK: Functions
+
+  mutating func call(_ name: String, _ arguments: [Expression], at location: SourceLocation)
+    throws(Diagnostic)
+    -> Typed
+  {
+    guard ConditionWord.functions.contains(name) else {
+      let suggestion = didYouMean(name, among: ConditionWord.calls)
+      let functionList = "functions are \(ConditionWord.functions.joined(separator: ", "))"
+      throw error(location, "\"\(name)(...)\" is not known; \(functionList)\(suggestion)")
+    }
+    if ["happened_before", "concurrent", "link", "reachable"].contains(name) {
+      return try callOfTwo(name, arguments, at: location)
+    }
+    guard let argument = arguments.first, arguments.count == 1 else {
+      throw error(location, "\"\(name)\" takes one argument, found \(arguments.count)")
+    }
+    if name == "abs" {
+      let value = try check(argument)
+      guard value.type.isOrdered else {
+        throw error(argument.place, "\"abs\" takes a number, found \(value.type.described)")
+      }
+      return Typed(.magnitude(value.term), value.type)
+    }
+    if name == "linearizable" { return try linearizable(argument) }
+    let result: Typed
+    if name == "did" {
+      guard case .name(let commandName, nil) = argument.form else {
+        throw error(argument.place, "\"did\" takes the name of a command, such as crash")
+      }
+      guard Verbs.noted.contains(commandName) else {
+        let suggestion = didYouMean(commandName, among: Verbs.noted)
+        let problem =
+          Verbs.all.contains(commandName) ? "is a command that lessons don't track" : "is not a command"
+        throw error(argument.place, "\"\(commandName)\" \(problem)\(suggestion)")
+      }
+      result = Typed(.did(commandName), .bool)
+    } else {
+      guard case .literal(.text(let id)) = argument.form else {
+        throw error(argument.place, "\"\(name)\" takes a question id in quotes")
+      }
+      guard scope.questions.contains(id) else {
+        let suggestion = didYouMean(id, among: scope.questions)
+        throw error(argument.place, "this lesson has no question \(quotedForMessage(id))\(suggestion)")
+      }
+      result = name == "answered" ? Typed(.answered(id), .bool) : Typed(.answer(id), .any)
+    }
+    try noteEvidence(result.term, name, at: location)
+    return result
+  }
+
+  /// Checks `linearizable("x")`, whose value is updated with each operation on that key.
+  private mutating func linearizable(_ argument: Expression) throws(Diagnostic) -> Typed {
+    guard case .literal(.text(let key)) = argument.form else {
+      throw error(argument.place, "\"linearizable\" takes a key in quotes, such as \"x\"")
+    }
+    guard !scope.schema.requests.isEmpty else {
+      throw error(argument.place, "\(scope.schema.description.name) has no client operations")
+    }
+    traced.append(Traced(kind: .linearizable(key: key), inner: .constant(.bool(true))))
+    return Typed(.traced(traced.count - 1), .bool)
+  }
+
+  // MARK: Queries
+
+  mutating func query(_ quantifier: Quantifier, _ source: Over) throws(Diagnostic) -> Typed {
+    let type: ValueType =
+      switch quantifier {
+      case .count: .int
+      case .share: .number
+      case .any, .no: .bool
+      }
+    if source.table == ConditionScope.runsName {
+      let (_, filter) = try overRuns(nil, source)
+      return Typed(.queryRuns(quantifier, filter: filter), type)
+    }
+    let (rows, _) = try bind(source, value: nil)
+    // The events table is append-only, so a filter that reads nothing else can be evaluated incrementally.
+    if source.table == "events", frames.isEmpty, quantifier != .share, rows.filter?.isOfRowsOnly ?? true {
+      traced.append(Traced(kind: .events(quantifier, rows), inner: .constant(.bool(true))))
+      return Typed(.traced(traced.count - 1), type)
+    }
+    return Typed(.query(quantifier, rows), type)
+  }
+
+  mutating func aggregate(
+    _ aggregate: Aggregate, _ value: Expression, _ source: Over, at location: SourceLocation
+  ) throws(Diagnostic) -> Typed {
+    let typeError = { (type: ValueType) in
+      Diagnostic(
+        line: value.place.line, column: value.place.column,
+        "\"\(aggregate.rawValue)\" needs numbers, found \(type.described)")
+    }
+    if source.table == ConditionScope.runsName {
+      let (runValue, filter) = try overRuns(value, source)
+      guard let runValue else { throw error(location, "nothing is asked of the runs") }
+      guard let type = runValue.type.result(of: aggregate) else { throw typeError(runValue.type) }
+      return Typed(.aggregateRuns(aggregate, runValue, filter: filter, zero: runValue.type.zero), type)
+    }
+    let (rows, inner) = try bind(source, value: value)
+    guard let inner, let type = inner.type.result(of: aggregate) else { throw typeError(inner?.type ?? .any) }
+    return Typed(.aggregate(aggregate, inner.term, rows, zero: inner.type.zero), type)
+  }
+
+  /// Checks a query's filter and aggregated value, if any, with the query's rows in scope.
+  private mutating func bind(_ source: Over, value: Expression?) throws(Diagnostic) -> (Rows, Typed?) {
+    guard let table = scope.table(named: source.table) else {
+      let suggestion = didYouMean(source.table, among: scope.tableNames)
+      throw error(source.place, "this system has no table \"\(source.table)\"\(suggestion)")
+    }
+    for name in source.names where frames.contains(where: { $0.names.contains(name) }) {
+      throw error(source.place, "the name \"\(name)\" is taken by an outer row")
+    }
+    if ConditionScope.isAboutLearner(table.name) {
+      guard !isInRun else {
+        throw error(source.place, "\"\(table.name)\" is about the learner and can't be used inside in_run")
+      }
+      readsEvidence = true
+    }
+    if source.names.count == 2, table.name == "events" { comparesEvents = true }
+    let level = frames.last.map { $0.level + ($0.isPair ? 2 : 1) } ?? 0
+    frames.append(Frame(names: source.names, table: table, level: level))
+    defer { frames.removeLast() }
+    try checkCombinations(at: source.place)
+    let inner = try value.map { (value) throws(Diagnostic) in try check(value) }
+    let filter = try source.filter.map { (filter) throws(Diagnostic) in try condition(filter) }
+    let statusColumn = table.fields.firstIndex { field in
+      if case .symbol(let words) = field.type { return field.name == "status" && words.contains("pending") }
+      return false
+    }
+    let rows = Rows(
+      table: slot(table.name, reading: statusColumn.map { [$0] } ?? []), isPair: source.names.count == 2,
+      level: level, filter: filter, status: statusColumn)
+    return (rows, inner)
+  }
+
+  /// Rejects nested queries that would scan too many combinations of rows.
+  private func checkCombinations(at location: SourceLocation) throws(Diagnostic) {
+    let count = frames.reduce(1.0) { product, frame in
+      let nodeCount = Double(scope.roster.nodes.count)
+      let rowCount =
+        switch frame.table.name {
+        case "nodes": nodeCount
+        case "links": nodeCount * nodeCount
+        default: Double(ConditionLimits.usualRows)
+        }
+      return product * (frame.isPair ? rowCount * rowCount : rowCount)
+    }
+    guard count > Double(ConditionLimits.combinations) else { return }
+    let tables = frames.map { $0.isPair ? "pairs of \($0.table.name)" : $0.table.name }
+    throw error(
+      location,
+      "these nested queries would scan too many combinations of rows "
+        + "(\(tables.joined(separator: ", "))); at most three rows of tables such as events fit")
+  }
+
+  // MARK: Temporal operators and other runs
+
+  mutating func trace(_ op: TemporalOperator, _ inner: Expression, at location: SourceLocation)
+    throws(Diagnostic) -> Typed
+  {
+    try follow(op.rawValue, inner, at: location) {
+      switch op {
+      case .ever: .ever
+      case .always: .always
+      case .never: .never
+      case .first: .first
+      }
+    }
+  }
+
+  /// Checks the operand of a temporal operator such as `ever`.
+  mutating func inner(of keyword: String, _ inner: Expression, at location: SourceLocation) throws(Diagnostic)
+    -> Term
+  {
+    guard frames.isEmpty else {
+      throw error(
+        location, "\"\(keyword)\" can't be used inside \"where\"; write \(keyword)(any(... where ...))")
+    }
+    let outer = tracing
+    tracing = keyword
+    defer { tracing = outer }
+    return try condition(inner)
+  }
+
+  /// Checks the operand, appends a temporal term for it, and returns a reference to that term.
+  mutating func follow(
+    _ keyword: String, _ inner: Expression, at location: SourceLocation, kind: () -> Traced.Kind
+  ) throws(Diagnostic) -> Typed {
+    let term = try self.inner(of: keyword, inner, at: location)
+    traced.append(Traced(kind: kind(), inner: term))
+    return Typed(.traced(traced.count - 1), keyword == "first" ? .time : .bool)
+  }
+
+  mutating func inRun(_ run: String, _ inner: Expression, at location: SourceLocation) throws(Diagnostic)
+    -> Typed
+  {
+    if let tracing {
+      throw error(location, "\"in_run\" can't be used inside \"\(tracing)\"; reverse the nesting")
+    }
+    if isColumn { throw error(location, Self.oneRun) }
+    guard scope.runs.contains(run) else {
+      let suggestion = didYouMean(run, among: scope.runs)
+      throw error(location, "no run \"\(run)\" is defined before this line\(suggestion)")
+    }
+    let runCondition = try apart(inner, as: nil)
+    if !runs.contains(run) { runs.append(run) }
+    return Typed(.inRun(run, runCondition), runCondition.type)
+  }
+
+  private static let oneRun = "a column in the table of runs can't query other runs"
+
+  /// Checks an expression about another run. It uses a fresh checker, because the rows bound here aren't
+  /// visible there.
+  private mutating func apart(
+    _ inner: Expression, as type: ValueType?
+  ) throws(Diagnostic) -> CheckedCondition {
+    var checker = ConditionChecker(scope)
+    checker.isInRun = true
+    asksRuns = true
+    let result = try checker.whole(inner, as: type)
+    for run in result.runs where !runs.contains(run) { runs.append(run) }
+    return result
+  }
+
+  private mutating func overRuns(
+    _ value: Expression?, _ source: Over
+  ) throws(Diagnostic) -> (value: CheckedCondition?, filter: CheckedCondition?) {
+    if isColumn { throw error(source.place, Self.oneRun) }
+    guard source.names.isEmpty else { throw error(source.place, "runs cannot be named; write only \"runs\"") }
+    if let tracing { throw error(source.place, "\"runs\" can't be used inside \"\(tracing)\"") }
+    asksRuns = true
+    let runValue = try value.map { (value) throws(Diagnostic) in try apart(value, as: nil) }
+    let filter = try source.filter.map { (filter) throws(Diagnostic) in try apart(filter, as: .bool) }
+    return (runValue, filter)
+  }
+}

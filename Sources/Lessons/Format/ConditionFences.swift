@@ -1,0 +1,224 @@
+import Conditions
+import Engine
+import Sessions
+
+/// Parses the fences that contain conditions, such as `goal`, `watch` and `branch`.
+extension LessonReader {
+  /// Parses and type-checks a condition that extends to the end of the line. `includingLaterRuns` lets it
+  /// refer to runs from later steps.
+  mutating func condition(
+    _ text: some StringProtocol, at location: SourceLocation, everyRun: Bool = false
+  ) -> CheckedCondition? {
+    condition(text, at: location, everyRun: everyRun, arrow: false)?.condition
+  }
+
+  /// Like the overload above, but if `endsWithArrow` is true, it requires a `->` and also returns the text
+  /// after it.
+  private mutating func condition(
+    _ text: some StringProtocol, at location: SourceLocation, everyRun: Bool = false, arrow: Bool
+  ) -> (condition: CheckedCondition?, rest: String)? {
+    do {
+      let expression: Expression
+      var rest: String?
+      if arrow {
+        let prefix = try ConditionText.parsePrefix(text, at: location)
+        expression = prefix.expression
+        rest = prefix.rest
+        guard rest != nil else {
+          report(location.line, location.column + text.count, "expected \"->\" after this condition")
+          return nil
+        }
+      } else {
+        expression = try ConditionText.parse(text, at: location)
+      }
+      guard let scope = scopeHere(everyRun: everyRun) else { return (nil, rest ?? "") }
+      return (try ConditionCheck.check(expression, in: scope), rest ?? "")
+    } catch {
+      report([error])
+      return nil
+    }
+  }
+
+  /// Returns a fence's nonblank lines, trimmed, with their locations.
+  func statements(_ fence: LessonSource.Fence) -> [(text: String, location: SourceLocation)] {
+    fence.lines.compactMap { line in
+      let text = line.text.trimmed
+      return text.isEmpty ? nil : (text, SourceLocation(line.number, line.text.indent + 1))
+    }
+  }
+
+  /// Splits `key: rest` at the first colon, or returns nil if there's none. The returned location is where
+  /// `rest` starts.
+  func keyed(
+    _ text: String, at location: SourceLocation
+  ) -> (key: String, rest: String, location: SourceLocation)? {
+    guard let colon = text.firstIndex(of: ":") else { return nil }
+    let rest = text[text.index(after: colon)...]
+    let column = location.column + text.distance(from: text.startIndex, to: rest.startIndex) + rest.indent
+    return (text[..<colon].trimmed, rest.trimmed, SourceLocation(location.line, column))
+  }
+
+  mutating func goal(_ fence: LessonSource.Fence) -> Goal? {
+    var parts: [Goal.Part] = []
+    var impossibilityClaims: [ImpossibleUnder] = []
+    for (text, location) in statements(fence) {
+      guard let (label, rest, start) = keyed(text, at: location), !label.isEmpty else {
+        report(location, "write a goal line as label: condition")
+        continue
+      }
+      if label == Self.impossibleKey {
+        if let claim = impossible(rest, at: start) { impossibilityClaims.append(claim) }
+        continue
+      }
+      guard label.count <= LessonLimits.maxLabelLength else {
+        report(
+          location, "a label has at most \(LessonLimits.maxLabelLength) characters, found \(label.count)")
+        continue
+      }
+      if parts.contains(where: { $0.label == label }) { report(location, "this label appears twice") }
+      guard let condition = condition(rest, at: start) else { continue }
+      parts.append(Goal.Part(label: label, condition: condition, line: location.line))
+    }
+    if statements(fence).allSatisfy({ $0.text.hasPrefix(Self.impossibleKey + ":") }) {
+      report(fence.line, 1, "a goal needs a line: label: condition")
+    }
+    guard !parts.isEmpty else { return nil }
+    let goal = Goal(id: fence.id, parts: parts, impossible: impossibilityClaims)
+    checkImpossible(goal)
+    return goal
+  }
+
+  mutating func watches(_ fence: LessonSource.Fence) -> [(line: Int, watch: Watch)] {
+    var watches: [(line: Int, watch: Watch)] = []
+    for (text, location) in statements(fence) {
+      guard let (label, rest, start) = keyed(text, at: location), !label.isEmpty else {
+        report(location, "write a watch line as label: condition -> pause \"sentence\"")
+        continue
+      }
+      guard let (condition, action) = condition(rest, at: start, arrow: true) else { continue }
+      let column = location.column + text.count - action.count
+      guard let message = pauseSentence(action, at: SourceLocation(location.line, column)) else { continue }
+      if let condition {
+        watches.append((location.line, Watch(label: label, condition: condition, sentence: message)))
+      }
+    }
+    if statements(fence).isEmpty { report(fence.line, 1, "a watch needs a line") }
+    return watches
+  }
+
+  private mutating func pauseSentence(_ text: String, at location: SourceLocation) -> String? {
+    do {
+      return try Self.pauseSentence(text, at: location)
+    } catch {
+      report([error])
+      return nil
+    }
+  }
+
+  /// Parses `pause "message"` and returns the message.
+  static func pauseSentence(_ text: String, at location: SourceLocation) throws(Diagnostic) -> String {
+    var lexer = ConditionLexer(text, at: location)
+    let keyword = try lexer.next().token
+    let argument = try lexer.next().token
+    let end = try lexer.next().token
+    guard keyword == .name("pause"), case .value(.text(let message)) = argument, end == .end else {
+      throw lexer.error(0, "expected pause \"a sentence\" after \"->\"")
+    }
+    if !message.trimmed.isEmpty, message.count <= LessonLimits.maxPauseMessageLength { return message }
+    throw lexer.error(0, "the sentence of a pause has 1 to \(LessonLimits.maxPauseMessageLength) characters")
+  }
+
+  mutating func branches(_ fence: LessonSource.Fence) -> [Branch]? {
+    var branches: [Branch] = []
+    for (text, location) in statements(fence) {
+      let keyword = "when "
+      guard text.hasPrefix(keyword) else {
+        report(location, "write a branch line as when condition -> step-id")
+        continue
+      }
+      let start = SourceLocation(location.line, location.column + keyword.count)
+      guard let (condition, rest) = condition(text.dropFirst(keyword.count), at: start, arrow: true) else {
+        continue
+      }
+      let target = SourceLocation(location.line, location.column + text.count - rest.count + rest.indent)
+      guard let step = stepID(rest.trimmed, at: target), let condition else { continue }
+      branches.append(Branch(condition: condition, step: step))
+    }
+    if statements(fence).isEmpty { report(fence.line, 1, "a branch needs a line: when condition -> step-id") }
+    return branches.isEmpty ? nil : branches
+  }
+
+  private mutating func stepID(_ text: String, at location: SourceLocation) -> String? {
+    if stepIDs.contains(text) { return text }
+    report(location, "there is no step \(quotedForMessage(text))\(didYouMean(text, among: stepIDs))")
+    return nil
+  }
+
+  mutating func awaited(_ fence: LessonSource.Fence) -> Await? {
+    var awaitedCondition: CheckedCondition?
+    var timeout: Await.Timeout?
+    var hasCondition = false
+    for (text, location) in statements(fence) {
+      if text.hasPrefix("timeout ") {
+        if timeout != nil { report(location, "timeout appears twice") }
+        timeout = awaitTimeout(text, at: location)
+      } else {
+        if hasCondition { report(location, "await has one condition; join two with \"and\"") }
+        hasCondition = true
+        awaitedCondition = condition(text, at: location)
+      }
+    }
+    if !hasCondition { report(fence.line, 1, "await needs a condition") }
+    return awaitedCondition.map { Await(condition: $0, timeout: timeout) }
+  }
+
+  /// Parses `timeout 60s -> step-id`.
+  private mutating func awaitTimeout(_ text: String, at location: SourceLocation) -> Await.Timeout? {
+    var lexer = ConditionLexer(text, at: location)
+    do {
+      _ = try lexer.next()
+      let argument = try lexer.next().token
+      let arrow = try lexer.next().token
+      if case .value(.time(let duration)) = argument, arrow == .arrow {
+        let rest = String(lexer.characters[lexer.offset...])
+        let target = SourceLocation(location.line, location.column + lexer.offset + rest.indent)
+        return stepID(rest.trimmed, at: target).map { Await.Timeout(after: duration, step: $0) }
+      }
+      report(location, "write this line as timeout 60s -> step-id")
+    } catch {
+      report([error])
+    }
+    return nil
+  }
+
+  mutating func hints(_ fence: LessonSource.Fence) -> Hints? {
+    var hints = Hints(condition: nil, ladder: [])
+    var hasCondition = false
+    for (text, location) in statements(fence) {
+      if let (key, rest, start) = keyed(text, at: location), key == "when" {
+        if hasCondition || !hints.ladder.isEmpty {
+          report(location, "put a single when: before the first hint")
+        }
+        hasCondition = true
+        hints.condition = condition(rest, at: start)
+        continue
+      }
+      let digits = text.prefix { $0.isASCII && $0.isNumber }
+      if !digits.isEmpty, text.dropFirst(digits.count).hasPrefix(".") {
+        let hint = text.dropFirst(digits.count + 1).trimmed
+        if Int(digits) != hints.ladder.count + 1 {
+          report(location, "the next hint is number \(hints.ladder.count + 1)")
+        }
+        if hint.isEmpty { report(location, "this hint is empty") }
+        hints.ladder.append(hint)
+      } else if hints.ladder.isEmpty {
+        report(location, "hints are numbered: 1. Look at ...")
+        hints.ladder.append(text)
+      } else {
+        hints.ladder[hints.ladder.count - 1] += " " + text
+      }
+    }
+    if hints.ladder.isEmpty { report(fence.line, 1, "a hint needs a numbered list: 1. Look at ...") }
+    return hints.ladder.isEmpty ? nil : hints
+  }
+}

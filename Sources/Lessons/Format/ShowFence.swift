@@ -1,0 +1,172 @@
+import Conditions
+import Engine
+
+/// Parses the `show` fence, which chooses what's on screen.
+extension LessonReader {
+  private static let showKeys = ["topology", "panel", "runs", "stamps", "events", "judge"]
+
+  mutating func layout(_ fence: LessonSource.Fence) -> Layout? {
+    var layout = Layout()
+    // Parse `panel:` lines last, because a curve can plot a column that a later `runs:` line defines.
+    var panelLines: [(text: String, location: SourceLocation)] = []
+    for (text, location) in statements(fence) {
+      guard let (key, rest, start) = keyed(text, at: location), Self.showKeys.contains(key) else {
+        report(
+          location,
+          "write a show line as topology: fields, panel: names, runs: name = value, stamps: lamport, "
+            + "events: n1 3, n2 5, or judge: learner")
+        continue
+      }
+      switch key {
+      case "topology":
+        layout.showsCluster = rest.trimmed != "none"
+        if rest.trimmed != "none" { layout.fields += shownFields(rest, at: start) }
+      case "panel": panelLines.append((rest, start))
+      case "runs": runColumn(rest, at: start, into: &layout)
+      case "events": eventNames(rest, at: start, into: &layout)
+      case "judge":
+        let choices = words(rest, of: Judge.allCases.map(\.rawValue), "not learner or program", at: start)
+        layout.judge = choices.last.flatMap(Judge.init) ?? layout.judge
+      default:
+        let kinds = Stamps.allCases.map(\.rawValue)
+        let choices = words(rest, of: kinds, "not one of \(kinds.joined(separator: ", "))", at: start)
+        layout.stamps = choices.last.flatMap(Stamps.init) ?? layout.stamps
+      }
+    }
+    for (text, location) in panelLines { panels(text, at: location, into: &layout) }
+    if statements(fence).isEmpty {
+      report(fence.line, 1, "show needs a line: topology: fields, or panel: names")
+    }
+    return layout
+  }
+
+  /// Parses a list of panels, each optionally followed by its arguments, as in `bars nodes balance`.
+  private mutating func panels(_ text: String, at location: SourceLocation, into layout: inout Layout) {
+    for (word, column) in text.words {
+      if Layout.allPanels.contains(word) {
+        layout.panels.append(word)
+        continue
+      }
+      let panel = layout.panels.last ?? ""
+      let subject = layout.subjects[panel]
+      let validWords = subjects(of: panel, after: subject, in: layout)
+      if validWords.contains(word) {
+        layout.subjects[panel] = subject.map { "\($0) \(word)" } ?? word
+      } else {
+        let suggestion = didYouMean(word, among: Layout.allPanels + validWords)
+        let problem = validWords.isEmpty ? "not a panel" : "not a panel or anything that \(panel) can show"
+        report(
+          location.line, location.column + column - 1, "\(quotedForMessage(word)) is \(problem)\(suggestion)")
+      }
+    }
+  }
+
+  /// Returns the words that are valid as a panel's next argument, given the arguments so far.
+  ///
+  /// Most panels take a table, and `bars` then takes a numeric column. `curve` takes two metrics or columns
+  /// of the runs table.
+  private func subjects(of panel: String, after arguments: String?, in layout: Layout) -> [String] {
+    let tables = scope?.schema.tables ?? []
+    switch (panel, arguments) {
+    case ("curve", nil): return layout.columns.map(\.name) + numbers(in: scope?.schema.globals ?? [])
+    case ("curve", let first?) where !first.contains(" "): return subjects(of: panel, after: nil, in: layout)
+    case ("settings", _): return scope?.schema.globals.map(\.name) ?? []
+    case ("matrix", nil), ("bars", nil): return tables.map(\.name)
+    case ("tape", nil): return tables.filter { $0.index(of: "index") != nil }.map(\.name)
+    case ("gantt", nil): return tables.filter(\.isSchedule).map(\.name)
+    case ("bars", let table?):
+      return numbers(in: tables.first { $0.name == table }?.fields ?? [])
+    default: return []
+    }
+  }
+
+  private func numbers(in fields: [FieldSchema]) -> [String] {
+    fields.filter(\.type.isNumber).map(\.name)
+  }
+
+  private mutating func shownFields(_ text: String, at location: SourceLocation) -> [String] {
+    guard let scope else { return [] }
+    let fields = scope.table(named: "nodes")?.fields.map(\.name) ?? []
+    let validWords = fields + scope.schema.nodeFields.map(\.name)
+    return words(text, of: validWords, "not a node field", at: location)
+  }
+
+  /// Returns the words in `text` that are valid, and reports the rest.
+  private mutating func words(
+    _ text: String, of validWords: [String], _ problem: String, at location: SourceLocation
+  ) -> [String] {
+    var matches: [String] = []
+    for (word, column) in text.words {
+      if validWords.contains(word) {
+        matches.append(word)
+      } else {
+        let suggestion = didYouMean(word, among: validWords)
+        report(
+          location.line, location.column + column - 1, "\(quotedForMessage(word)) is \(problem)\(suggestion)")
+      }
+    }
+    return matches
+  }
+
+  /// Parses a list of events such as `n1 3, n2 5`.
+  private mutating func eventNames(_ text: String, at location: SourceLocation, into layout: inout Layout) {
+    var column = location.column
+    for part in text.split(separator: ",", omittingEmptySubsequences: false) {
+      do throws(Diagnostic) {
+        var reader = try TokenReader(String(part), line: location.line, column: column)
+        let start = reader
+        let name = try EventName(&reader)
+        try reader.expectEnd()
+        let names = scope?.roster.names ?? []
+        if !names.isEmpty, !names.contains(name.node) {
+          throw start.unexpected("an event of a node or client (\(listed(names)))", among: names)
+        }
+        layout.events.append(name)
+      } catch {
+        report([error])
+      }
+      column += part.count + 1
+    }
+    if layout.events.count > Layout.mostEvents {
+      report(location, "space-time marks \(Layout.mostEvents) events at most")
+    }
+  }
+
+  /// Parses a column such as `client saw = client_view`.
+  private mutating func runColumn(_ text: String, at location: SourceLocation, into layout: inout Layout) {
+    guard let equalsSign = text.firstIndex(of: "="), !text[..<equalsSign].trimmed.isEmpty,
+      !text[text.index(after: equalsSign)...].trimmed.isEmpty
+    else {
+      report(location, "write a column of runs as runs: name = value")
+      return
+    }
+    let name = text[..<equalsSign].trimmed
+    let rest = text[text.index(after: equalsSign)...]
+    let column = location.column + text.distance(from: text.startIndex, to: rest.startIndex) + rest.indent
+    if name.count > LessonLimits.columnName {
+      report(location, "the name of a column has at most \(LessonLimits.columnName) characters")
+    } else if layout.columns.contains(where: { $0.name == name }) {
+      report(location, "the column \(quotedForMessage(name)) appears twice")
+    } else if layout.columns.count == LessonLimits.columns {
+      report(location, "a table of runs has at most \(LessonLimits.columns) columns")
+    }
+    do {
+      let expression = try ConditionText.parse(rest.trimmed, at: SourceLocation(location.line, column))
+      guard let scope else { return }
+      layout.columns.append(
+        RunColumn(name: name, condition: try ConditionCheck.column(expression, in: scope)))
+    } catch {
+      report([error])
+    }
+  }
+}
+
+extension ValueType {
+  /// Whether the type is numeric, so that bar charts and curves can plot it.
+  package var isNumber: Bool { [.int, .number, .percent, .time].contains(self) }
+}
+
+extension TableSchema {
+  /// Whether the rows are tasks with `begin` and `end` times, which a Gantt chart can show.
+  package var isSchedule: Bool { index(of: "begin") != nil && index(of: "end") != nil }
+}
