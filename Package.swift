@@ -53,11 +53,13 @@ let package = Package(
         .linkedLibrary("ncurses", .when(platforms: [.macOS])),
       ]),
     .target(name: "Curses", dependencies: ["TUI", "CTerminal", "Platform"]),
-    .target(name: "Drawing", dependencies: ["TUI", "Wording", "Sessions", "Checkers", "Engine"]),
+    .target(
+      name: "Views",
+      dependencies: ["TUI", "Lessons", "Conditions", "Wording", "Sessions", "Checkers", "Engine"]),
     .target(
       name: "App",
       dependencies: [
-        "Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Checkers", "Engine", "Platform",
+        "Views", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Checkers", "Engine", "Platform",
       ],
       swiftSettings: unoptimized),
     .target(
@@ -69,7 +71,7 @@ let package = Package(
     .executableTarget(
       name: "netsplit-bench",
       dependencies: [
-        "Workloads", "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions",
+        "Workloads", "Systems", "Console", "App", "Views", "Curses", "TUI", "Lessons", "Sessions",
         "HistoryAnalysis", "Checkers", "Engine", "Platform",
         .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
@@ -78,7 +80,7 @@ let package = Package(
     .executableTarget(
       name: "netsplit",
       dependencies: [
-        "Systems", "Console", "App", "Drawing", "Curses", "TUI", "Lessons", "Sessions", "HistoryAnalysis",
+        "Systems", "Console", "App", "Views", "Curses", "TUI", "Lessons", "Sessions", "HistoryAnalysis",
         "Checkers", "Engine", "Platform", .product(name: "ArgumentParser", package: "swift-argument-parser"),
       ],
       swiftSettings: unoptimized),
@@ -108,7 +110,7 @@ let package = Package(
     .testTarget(
       name: "AppTests",
       dependencies: [
-        "Sampling", "TestSupport", "App", "Drawing", "TUI", "Lessons", "Conditions", "Wording", "Sessions",
+        "Sampling", "TestSupport", "App", "Views", "TUI", "Lessons", "Conditions", "Wording", "Sessions",
         "Workloads", "Systems", "Checkers", "Engine", "Platform",
       ]),
     .testTarget(

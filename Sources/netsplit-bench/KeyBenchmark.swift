@@ -1,7 +1,7 @@
 import Platform
 import App
 import ArgumentParser
-import Drawing
+import Views
 import Engine
 import Lessons
 import Systems

@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Views
 
 /// What a question and a prompt still want is said where it is looked for.
 @Suite struct AnswerKeysTests {
@@ -21,9 +22,9 @@ import Testing
     _ = play.update(.enter)
     #expect(play.status == "Pick an option first: press its number.")
     // Also where another panel has the keys, and numbers are nodes.
-    play.focus = .diagram
+    play.workspace.focus = .diagram
     #expect(!hasCommit())
-    play.focus = .lesson
+    play.workspace.focus = .lesson
     _ = play.update(.character("1"))
     #expect(play.lesson?.isQuestionOpen == true && play.lesson?.sure == nil)
     #expect(Self.footer(play).contains("enter submit"))

@@ -8,7 +8,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// The whole program without a terminal: thousands of keys chosen by a seed.
 @Suite struct AppFlowTests {

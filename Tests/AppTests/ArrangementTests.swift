@@ -5,7 +5,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Where cards stand, and how large they are.
 @Suite struct ArrangementTests {
@@ -152,7 +152,7 @@ import Wording
   @Test func `behind fog a card says what was heard last from it, and when`() {
     var scene = Scenes.failover
     scene.heard[NodeID(0)] = Heard("heartbeat#26", at: scene.now - .milliseconds(100))
-    let text = DiagramTests.text(DiagramPane(scene, theme: Theme(), fog: NodeID(1)))
+    let text = DiagramTests.text(DiagramPane(scene, theme: Theme(), viewpoint: NodeID(1)))
     #expect(text.contains("0.1 s ago") && text.contains("heartbeat#26") && text.contains("?"))
   }
 

@@ -6,6 +6,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Views
 
 /// No key keeps the screen waiting, whatever it begins.
 @Suite(.timeLimit(.minutes(5))) struct BackgroundJobTests {
@@ -100,7 +101,7 @@ import Testing
     var app = try app()
     _ = app.updatePlay { play in
       play.session.advance(by: time - play.session.now)
-      play.followPanels()
+      play.refreshPanels()
       return []
     }
     var reads: [String: Int] = [:]

@@ -4,7 +4,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// What a card says where it has no room for all that a lesson names.
 @Suite struct CardFieldsTests {

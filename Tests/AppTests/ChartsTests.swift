@@ -9,7 +9,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 @Suite struct ChartsTests {
   /// Three nodes, parted for a second while both clients ask.
@@ -39,7 +39,7 @@ import Wording
   @Test(.long) func `charts never draw outside their rectangle`() throws {
     var play = try Self.scene(Size(80, 24))
     play[ChartsPanel.self].cursor = Instant(microseconds: 1_000_000)
-    let pane = play[ChartsPanel.self].pane(play, Theme())
+    let pane = play[ChartsPanel.self].pane(in: play.context, Theme())
     for width in 0...40 {
       for height in 0...12 {
         let rect = Rect(x: 3, y: 2, width: width, height: height)
@@ -113,11 +113,11 @@ import Wording
     for _ in 0..<2 { _ = app.update(.enter) }
     func play() throws -> Play { try #require(app.play) }
     func end() throws -> Int64 {
-      let series = try play()[ChartsPanel.self].pane(play(), Theme()).series
+      let series = try play()[ChartsPanel.self].pane(in: (play()).context, Theme()).series
       return Int64(series.buckets.count) * series.width
     }
     let now = try play().world.now.microseconds
-    #expect(try now == 3_600_000_000 && play().world.traceCount > 3 * ChartsPanel.mostEvents)
+    #expect(try now == 3_600_000_000 && play().world.traceCount > 3 * ChartsPanel.eventsPerRefresh)
     #expect(try app.isWorking && end() < now, "the rest is read while nothing moves")
     while app.isWorking { app.work() }
     #expect(try end() > now)
@@ -131,7 +131,7 @@ import Wording
     var play = try Self.hour("until 5s").play
     play.size = Size(100, 30)
     for line in ["view charts", "seek 2s"] { _ = play.run(line: line) }
-    #expect(play.focus == .chart && play.footer.contains { $0 == ("enter", "next") })
+    #expect(play.workspace.focus == .chart && play.footer.contains { $0 == ("enter", "next") })
     _ = play.update(.left)
     #expect(!play.footer.contains { $0 == ("enter", "next") })
     _ = play.update(.enter)
@@ -139,7 +139,7 @@ import Wording
     _ = play.update(.enter)
     #expect(play.world.now == Instant.zero + .seconds(5) && play.lesson?.stage == .done)
     _ = play.update(.character("1"))
-    #expect(play.focus == .chart)
+    #expect(play.workspace.focus == .chart)
     _ = play.update(.enter)
     #expect(play.lesson?.step.id == "after", "\(play.status)")
   }
@@ -169,7 +169,7 @@ import Wording
     var play = try Play.free("ping-stream")
     _ = play.run(line: "seek 30s")
     _ = play.run(line: "view charts")
-    var pane = play[ChartsPanel.self].pane(play, theme)
+    var pane = play[ChartsPanel.self].pane(in: play.context, theme)
     pane.own = own(seconds: 30)
     pane.cursor = cursor
     var canvas = Canvas(Size(rect.maxX, rect.maxY))

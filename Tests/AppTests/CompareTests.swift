@@ -7,7 +7,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 @Suite struct CompareTests {
   /// A partition under the rule alone, a write on both sides, and the same faults under the rule majority.

@@ -6,7 +6,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Clusters of more nodes than there is room for cards.
 @Suite struct CrowdTests {

@@ -6,6 +6,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Views
 
 /// A number of each run over another one.
 @Suite struct CurvePanelTests {
@@ -35,7 +36,7 @@ import Testing
     #expect(rows.joined().count { $0 == "●" } == 3, "\(rows)")
     #expect(try row("four") < row("two") && row("two") < row("one"), "\(rows)")
     #expect(rows.dropLast().last.map { $0.contains("1") && $0.contains("4") } == true, "\(rows)")
-    #expect(play[CurvePanel.self].lines(in: play).first?.hasPrefix("pages vs. web: ") == true)
+    #expect(play[CurvePanel.self].describe(in: play.context).first?.hasPrefix("pages vs. web: ") == true)
   }
 
   @Test(.long, arguments: [Size(40, 12), Size(100, 30), Size(200, 60)])

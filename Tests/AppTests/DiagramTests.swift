@@ -4,7 +4,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 @Suite struct DiagramTests {
   static let size = Size(63, 19)
@@ -100,7 +100,7 @@ import Wording
     try look(at: "faults") {
       DiagramPane(Self.faults, theme: $0, selection: .link(Direction(NodeID(1), NodeID(2))))
     }
-    try look(at: "fog") { DiagramPane(Scenes.failover, theme: $0, fog: NodeID(1)) }
+    try look(at: "fog") { DiagramPane(Scenes.failover, theme: $0, viewpoint: NodeID(1)) }
     try look(at: "painting") {
       DiagramPane(Scenes.election, theme: $0, selection: .node(NodeID(3)), painting: painting)
     }
@@ -140,14 +140,14 @@ import Wording
   }
 
   @Test func `fog shows nothing that the node cannot know`() {
-    let text = Self.text(DiagramPane(Scenes.failover, theme: Theme(), fog: NodeID(1)))
+    let text = Self.text(DiagramPane(Scenes.failover, theme: Theme(), viewpoint: NodeID(1)))
     for hidden in ["cart=book", "heartbeat", "╳", "×", "BACK", "in flight"] {
       #expect(!text.contains(hidden))
     }
     #expect(text.contains("cart=lamp") && text.contains("?"))
     var canvas = Canvas(Size(100, 10))
     EventsPane(
-      Scenes.failoverTrace, count: 6, roster: Scenes.failover.roster, theme: Theme(), fog: NodeID(1)
+      Scenes.failoverTrace, count: 6, roster: Scenes.failover.roster, theme: Theme(), viewpoint: NodeID(1)
     ).draw(on: &canvas, in: Rect(canvas.size))
     #expect(Golden.text(canvas).contains("heard nothing of n1"))
     #expect(!Golden.text(canvas).contains("write cart book"))

@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Views
 
 /// The pages of all lessons as a learner comes to them. Getting there is slow, so one walk checks all.
 @Suite struct EveryPageTests {
@@ -45,19 +46,19 @@ import Testing
       var play = question
       play.size = size
       let place = "\(path), step \(play.lesson?.step.id ?? ""): \(size.width)x\(size.height)"
-      #expect(play[LessonPanel.self].lastOffset(in: play) == 0, "\(place)")
+      #expect(play.maxLessonOffset == 0, "\(place)")
       let before = play.layout
       _ = play.update(.character("1"))
-      #expect(play[LessonPanel.self].lastOffset(in: play) == 0 && play.layout == before, "picked, \(place)")
+      #expect(play.maxLessonOffset == 0 && play.layout == before, "picked, \(place)")
       _ = play.update(.character("2"))
-      #expect(play[LessonPanel.self].lastOffset(in: play) == 0, "sure, \(place)")
+      #expect(play.maxLessonOffset == 0, "sure, \(place)")
     }
   }
 
   /// Behind a verdict at 80x24 nothing has to be scrolled, and a run keeps eight rows.
   private func expectWholeVerdict(of play: Play, after before: Play, _ path: String) {
     guard let page = play.lesson?.page, play.lesson?.stage == .done, page.task != .read else { return }
-    #expect(play[LessonPanel.self].lastOffset(in: play) == 0, "\(path):\n\(Golden.text(play.drawn()))")
+    #expect(play.maxLessonOffset == 0, "\(path):\n\(Golden.text(play.drawn()))")
     if case .question = page.task { return }
     let rows = play.layout[.diagram]?.height ?? 8
     let earlier = before.layout[.diagram]?.height ?? 0

@@ -5,7 +5,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Faults on the command line: what may be left out, what is offered, what the screen then says.
 @Suite struct FaultLineTests {

@@ -7,7 +7,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// In the fog of a node, two runs that it cannot tell apart look the same, cell for cell.
 @Suite struct FogTests {
@@ -58,10 +58,10 @@ import Wording
           for isSpaceTime in [false, true] {
             for which in [0, 1] {
               var play = which == 0 ? quiet : busy
-              play.focus = panel
-              play.isZoomed = isZoomed
-              play.picture = isSpaceTime ? .spaceTime : .diagram
-              if isSpaceTime, panel == .diagram { play.focus = .spaceTime }
+              play.workspace.focus = panel
+              play.workspace.isZoomed = isZoomed
+              play.workspace.stage = isSpaceTime ? .spaceTime : .diagram
+              if isSpaceTime, panel == .diagram { play.workspace.focus = .spaceTime }
               if which == 0 { quiet = play } else { busy = play }
             }
             Self.compare(quiet, busy, size, "\(commands) \(panel) zoomed \(isZoomed) \(isSpaceTime)")
@@ -94,8 +94,8 @@ import Wording
       for key in keys {
         var quiet = quietStart
         var busy = busyStart
-        quiet.focus = panel
-        busy.focus = panel
+        quiet.workspace.focus = panel
+        busy.workspace.focus = panel
         for _ in 0..<2 {
           _ = quiet.update(key)
           _ = busy.update(key)
@@ -107,7 +107,7 @@ import Wording
 
   @Test func `stepping stops only at the node's own events`() throws {
     var play = try Self.play("heartbeat-failover", alone: "n3", at: 2345, then: [])
-    let id = try #require(play.fog)
+    let id = try #require(play.viewpoint)
     var times: [Instant] = []
     for key: Unicode.Scalar in [".", ".", ",", ",", ","] {
       _ = play.update(.character(key))
@@ -159,11 +159,11 @@ import Wording
     #expect(Self.screen(play, Size(100, 30)).rows[0].contains("00:02.000"))
     _ = play.run(line: "node-view n2")
     #expect(Self.screen(play, Size(100, 30)).rows[0].contains("00:02.400"))
-    play.followPanels()
-    let last = try #require(play[EventsPanel.self].eventUnderCursor(in: play))
+    play.refreshPanels()
+    let last = try #require(play[EventsPanel.self].eventUnderCursor(in: play.context))
     let time = clock(play.world.traceEvent(last).time + .milliseconds(400))
-    play.focus = .events
-    play.isZoomed = true
+    play.workspace.focus = .events
+    play.workspace.isZoomed = true
     #expect(Self.screen(play, Size(100, 30)).rows.contains { $0.contains(time) })
   }
 }

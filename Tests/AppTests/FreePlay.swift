@@ -5,7 +5,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 extension Play {
   /// Free play of a system with everybody who is on its card.

@@ -5,7 +5,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Pieces of work as bars: who did what, and when.
 @Suite struct GanttPanelTests {

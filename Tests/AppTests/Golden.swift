@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Compares screens with the golden files in `Tests/Golden/screens`.
 enum Golden {

@@ -7,7 +7,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 @Suite struct HistoryPaneTests {
   /// A read that misses a write which was acknowledged before it, in a run.

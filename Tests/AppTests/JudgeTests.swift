@@ -5,6 +5,7 @@ import Testing
 import TUI
 
 @testable import App
+@testable import Views
 
 /// With keys alone, the learner says in which order operations took effect, and draws a snapshot.
 @Suite struct JudgeTests {
@@ -14,7 +15,7 @@ import TUI
 
   @Test func `arrows and Enter number the operations, and the right order reaches the goal`() throws {
     var play = try LessonPagesTests.play(Self.lesson, step: "one") { _ in true }
-    #expect(play.focus == .history && Golden.text(play.drawn()).contains("you judge"))
+    #expect(play.workspace.focus == .history && Golden.text(play.drawn()).contains("you judge"))
     // b, a, c, d
     press([.down, .down, .enter], &play)
     #expect(play.status == "Step 1 is b, so dose is 10. a, c, d have no number yet.")
@@ -31,7 +32,7 @@ import TUI
 
   @Test func `a number is taken back by z, by Enter on it, and all of them by Esc`() throws {
     var play = try LessonPagesTests.play(Self.lesson, step: "one") { _ in true }
-    func given() -> [Int]? { play[HistoryPanel.self].given }
+    func given() -> [Int]? { play[HistoryPanel.self].exercise.order }
     press([.down, .enter, .down, .enter, .down, .enter], &play)
     #expect(given() == [0, 1, 2])
     press([.character("z")], &play)
@@ -39,7 +40,7 @@ import TUI
     press([.up, .up, .enter], &play)
     #expect(given() == [1], "the others move up")
     press([.escape], &play)
-    #expect(given() == nil && play.picture == .history)
+    #expect(given() == nil && play.workspace.stage == .history)
   }
 
   @Test func `a wrong order is told by the read or by the pair that breaks it`() throws {
@@ -71,7 +72,7 @@ import TUI
     press([.character("O"), .down, .enter, .down, .enter], &play)
     #expect(play.status.hasPrefix("Right: "), "\(play.status)")
     press([.escape], &play)
-    #expect(play[HistoryPanel.self].given == nil && play.picture == .history)
+    #expect(play[HistoryPanel.self].exercise.order == nil && play.workspace.stage == .history)
   }
 
   // MARK: Snapshots
@@ -80,7 +81,7 @@ import TUI
 
   @Test func `Enter draws the line behind an event, and says what it counts`() throws {
     var play = try LessonPagesTests.play(Self.money, step: "draw") { $0.goal != nil }
-    #expect(play.focus == .spaceTime)
+    #expect(play.workspace.focus == .spaceTime)
     press([.left, .enter], &play)
     #expect(play.status.hasPrefix("This state really occurred."), "\(play.status)")
     #expect(play.status.hasSuffix("= 1000 coins."), "\(play.status)")

@@ -5,7 +5,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 @testable import Engine
 
 /// Random keys from states in which lists are empty or about to shrink.

@@ -8,7 +8,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// The one table of keys holds what README and the screen say of it.
 @Suite struct KeyTableTests {
@@ -228,7 +228,7 @@ import Testing
       }
       for (key, label) in page.footer where !key.hasPrefix("1-") {
         let action = try #require(
-          Key(key).flatMap { CommandTable.action(for: $0, in: page.focus) }, "\(key) \(label)")
+          Key(key).flatMap { CommandTable.action(for: $0, in: page.workspace.focus) }, "\(key) \(label)")
         #expect(page.reason(against: action) == nil, "\(key) \(label)")
         var play = page
         play.status = ""

@@ -3,6 +3,7 @@ import Sampling
 import Testing
 
 @testable import App
+@testable import Views
 
 @Suite struct LayoutTests {
   @Test(.long) func `panels are inside the screen and never overlap, at every size`() {
@@ -14,7 +15,7 @@ import Testing
       // Outside of a sweep each width gets every third height, and its neighbours get the others.
       for height in 0...80 where isSweep || (width + height) % 3 == 0 {
         for (open, picture) in cases {
-          let layout = Layout(Size(width, height), open: open, picture: picture)
+          let layout = ScreenLayout(Size(width, height), open: open, stage: picture)
           let screen = Rect(layout.size)
           let rects = Array(layout.panels.values)
           var area = 0
@@ -39,24 +40,24 @@ import Testing
   }
 
   @Test func `too small a screen says so with its size`() {
-    #expect(Layout(Size(39, 30)).complaint == "39x30 is too small: at least 40x12")
-    #expect(Layout(Size(200, 11)).panels.isEmpty)
-    #expect(Layout(Size(40, 12)).complaint == nil)
+    #expect(ScreenLayout(Size(39, 30)).complaint == "39x30 is too small: at least 40x12")
+    #expect(ScreenLayout(Size(200, 11)).panels.isEmpty)
+    #expect(ScreenLayout(Size(40, 12)).complaint == nil)
   }
 
   @Test func `80x24 keeps title, diagram, lesson, tape, status and footer`() {
-    let layout = Layout(Size(80, 24), open: [.lesson])
+    let layout = ScreenLayout(Size(80, 24), open: [.lesson])
     #expect(layout[.title] == Rect(x: 0, y: 0, width: 80, height: 1))
     #expect(layout[.diagram] == Rect(x: 0, y: 1, width: 80, height: 13))
     #expect(layout[.lesson] == Rect(x: 0, y: 14, width: 80, height: 5))
     #expect(layout[.timeline] == Rect(x: 0, y: 19, width: 80, height: 2))
     #expect(layout[.status] == Rect(x: 0, y: 21, width: 80, height: 1))
     #expect(layout[.footer] == Rect(x: 0, y: 22, width: 80, height: 2))
-    #expect(Layout(Size(80, 24))[.diagram]?.height == 18)
+    #expect(ScreenLayout(Size(80, 24))[.diagram]?.height == 18)
   }
 
   @Test func `100x30 is the picture of the mock-up`() {
-    let layout = Layout(Size(100, 30), open: [.lesson])
+    let layout = ScreenLayout(Size(100, 30), open: [.lesson])
     #expect(layout[.diagram] == Rect(x: 0, y: 1, width: 63, height: 19))
     #expect(layout[.lesson] == Rect(x: 63, y: 1, width: 37, height: 19))
     #expect(layout[.events] == Rect(x: 0, y: 20, width: 100, height: 4))
@@ -66,8 +67,8 @@ import Testing
   @Test func `charts in the cluster's place leave it theirs, and nothing else moves`() {
     for size in [Size(140, 40), Size(200, 60), Size(300, 100)] {
       for open: Set<PanelID> in [[.chart], [.chart, .history]] {
-        let before = Layout(size, open: open)
-        let after = Layout(size, open: open, focus: .chart, picture: .chart)
+        let before = ScreenLayout(size, open: open)
+        let after = ScreenLayout(size, open: open, focus: .chart, stage: .chart)
         #expect(after[.chart] == before[.diagram] && after[.diagram] == before[.chart])
         for panel in PanelID.allCases where panel != .chart && panel != .diagram {
           #expect(after[panel] == before[panel], "\(panel)")
@@ -77,10 +78,10 @@ import Testing
   }
 
   @Test func `a narrow screen and a zoom show one panel`() {
-    let narrow = Layout(Size(60, 20), open: [.lesson], focus: .lesson)
+    let narrow = ScreenLayout(Size(60, 20), open: [.lesson], focus: .lesson)
     #expect(narrow[.lesson] == Rect(x: 0, y: 1, width: 60, height: 15))
     #expect(narrow[.diagram] == nil)
-    let zoomed = Layout(Size(140, 40), open: [.lesson], focus: .events, zoomed: true)
+    let zoomed = ScreenLayout(Size(140, 40), open: [.lesson], focus: .events, zoomed: true)
     #expect(zoomed[.events]?.width == 140)
     #expect(zoomed[.diagram] == nil)
   }

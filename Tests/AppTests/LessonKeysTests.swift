@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Views
 
 /// A learner who presses what the screen offers never loses the lesson, nor acts on what was not meant.
 @Suite struct LessonKeysTests {
@@ -30,17 +31,21 @@ import Testing
     for _ in 0..<8 {
       _ = play.update(.tab)
       let screen = Golden.text(play.drawn())
-      if play.focus != .lesson {
+      if play.workspace.focus != .lesson {
         #expect(Self.footer(play).first == "1-4 answer", "\(Self.footer(play))")
         #expect(play.status.contains("Question pending: 1-4 answer"), "\(play.status)")
       }
       if size.width >= 80 { #expect(play.layout[.lesson] != nil, "\(screen)") }
       var answered = play
       Self.press("2", &answered)
-      #expect(answered.lesson?.picked == 2 && answered.focus == .lesson, "\(play.focus)\n\(screen)")
+      #expect(
+        answered.lesson?.picked == 2 && answered.workspace.focus == .lesson,
+        "\(play.workspace.focus)\n\(screen)")
       var back = play
       _ = back.update(.escape)
-      #expect(back.focus == back.home && back.layout[back.home] != nil, "Esc leads back to the picture")
+      #expect(
+        back.workspace.focus == back.context.home && back.layout[back.context.home] != nil,
+        "Esc leads back to the picture")
     }
   }
 
@@ -170,9 +175,9 @@ import Testing
     }
     #expect(!isWhole() && Golden.text(play.drawn()).contains("more: Tab"), "\(Golden.text(play.drawn()))")
     _ = play.update(.tab)
-    #expect(isWhole() && play[LessonPanel.self].lastOffset(in: play) == 0, "\(Golden.text(play.drawn()))")
+    #expect(isWhole() && play.maxLessonOffset == 0, "\(Golden.text(play.drawn()))")
     _ = play.update(.tab)
-    #expect(play.layout[.diagram] != nil || play.focus != .lesson)
+    #expect(play.layout[.diagram] != nil || play.workspace.focus != .lesson)
     // So it is where hints are open.
     Self.press("HH", &play)
     #expect(isWhole(), "\(Golden.text(play.drawn()))")

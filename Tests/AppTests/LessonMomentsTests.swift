@@ -6,6 +6,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Views
 
 /// The moment in which each lesson shows what it is about, as the learner sees it.
 struct LessonMoment: CustomTestStringConvertible, Sendable {
@@ -137,7 +138,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
     }
     go(to: goal)
     #expect(play.session.now == goal, "\(testDescription): the run ends at \(play.session.now)")
-    while play.isReading { play.followPanels() }
+    while play.isReading { play.refreshPanels() }
   }
 }
 

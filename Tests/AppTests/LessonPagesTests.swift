@@ -6,6 +6,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Views
 
 /// What a page says when it opens, and what its keys do before and after its run.
 @Suite struct LessonPagesTests {
@@ -52,7 +53,7 @@ import Wording
     }
     #expect(play.lesson?.goal?.id == "g3" && play.lesson?.stage == .done)
     #expect(play.status == "Your earlier runs already meet this goal. Press Enter to continue.")
-    #expect(play.focus == .lesson)
+    #expect(play.workspace.focus == .lesson)
   }
 
   @Test func `space behind a prediction goes on to the replay that scores it, and plays it`() throws {
@@ -129,14 +130,14 @@ import Wording
     for (path, step) in [("10-happens-before", "act"), ("11-lamport-clocks", "act")] {
       var play = try Self.play("02-time-and-ordering/\(path)", step: step) { _ in true }
       play.size = size
-      #expect(play.picture == .spaceTime)
+      #expect(play.workspace.stage == .spaceTime)
       try SpaceTimeTests.press("p", &play)
-      #expect(play.picture != .spaceTime && play.focus == .diagram)
+      #expect(play.workspace.stage != .spaceTime && play.workspace.focus == .diagram)
       var other = play
       try SpaceTimeTests.press("escape", &other)
-      #expect(other.picture == .spaceTime && other.focus == .spaceTime)
+      #expect(other.workspace.stage == .spaceTime && other.workspace.focus == .spaceTime)
       try SpaceTimeTests.press("1 enter", &play)
-      #expect(play.picture == .spaceTime && play.session.branches.commands.count == 1)
+      #expect(play.workspace.stage == .spaceTime && play.session.branches.commands.count == 1)
     }
   }
 

@@ -1,4 +1,4 @@
-import Drawing
+@testable import Views
 import Lessons
 import Sampling
 import Sessions
@@ -16,7 +16,7 @@ import Testing
     play.size = Size(80, 24)
     try #require(play.lesson?.step.isRecap == true)
     let rect = try #require(play.layout[.lesson])
-    let end = play[LessonPanel.self].lastOffset(in: play)
+    let end = play.maxLessonOffset
     while play[LessonPanel.self].offset < end {
       let before = play[LessonPanel.self].offset
       _ = play.update(.enter)
@@ -24,7 +24,7 @@ import Testing
       try #require(moved > 0, "Enter doesn't scroll: \(play.status)")
       #expect(moved <= rect.height - 2, "Enter skips rows")
     }
-    let pane = try #require(play.lessonPane(Theme()))
+    let pane = try #require(LessonPane(in: play.context))
     let rows = pane.text(in: rect)
     let words = rows.joined(separator: " ").split(separator: " ")
     let lastWord = try #require(words.last)

@@ -3,6 +3,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Views
 
 @Suite struct ListIndexTests {
   @Test func `an index is clamped to its list, even an empty one`() {

@@ -7,7 +7,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// The columns of logs: what they show of any system that has logs, and where they stand.
 @Suite struct LogsPanelTests {
@@ -129,7 +129,7 @@ import Testing
     let logs = try #require(play.layout[.logs])
     #expect(logs.y == cluster.maxY && logs.width == cluster.width)
     play.size = Size(80, 24)
-    #expect(play.layout[.diagram] == nil && play.focus == .logs)
+    #expect(play.layout[.diagram] == nil && play.workspace.focus == .logs)
     _ = play.update(.escape)
     #expect(play.layout[.diagram] != nil && play.layout[.logs] == nil, "Esc leads to the cluster")
     _ = play.update(.character("v"))

@@ -5,6 +5,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Views
 
 /// A panel that is nothing but a file and a line in the list of panels.
 @Suite struct MatrixPanelTests {
@@ -13,14 +14,14 @@ import Testing
     _ = play.run(line: "op west write cart \"book\"")
     _ = play.run(line: "seek 2s")
     _ = play.run(line: "view matrix ops")
-    #expect(play.focus == .matrix && play.layout[.diagram] == nil && play.status.hasPrefix("ops: "))
+    #expect(play.workspace.focus == .matrix && play.layout[.diagram] == nil && play.status.hasPrefix("ops: "))
     let rect = try #require(play.layout[.matrix])
     let rows = play.drawn().rows[rect.y..<rect.maxY]
     #expect(rows.contains { $0.contains("Table ops") } && rows.contains { $0.contains("west") })
     _ = play.update(.right)
     #expect(!play.drawn().rows.contains { $0.contains("Table ops") }, "right goes to the next table")
     _ = play.update(.escape)
-    #expect(play.focus == .diagram && play.layout[.diagram] != nil && play.layout[.matrix] == nil)
+    #expect(play.workspace.focus == .diagram && play.layout[.diagram] != nil && play.layout[.matrix] == nil)
   }
 
   @Test func `a table that is not there is named, with the nearest one`() throws {

@@ -8,7 +8,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// A message has a number on its link, and says something: the two are told apart wherever it is seen.
 @Suite struct MessageNamesTests {

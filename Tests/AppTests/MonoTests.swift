@@ -5,7 +5,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// What colour tells apart must be told apart by signs, words or attributes too.
 @Suite struct MonoTests {

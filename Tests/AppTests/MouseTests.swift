@@ -6,6 +6,7 @@ import TUI
 import Wording
 
 @testable import App
+@testable import Views
 
 /// The mouse does what the keys do, at the place where it is.
 @Suite struct AppMouseTests {
@@ -145,7 +146,7 @@ import Wording
     for _ in 0..<3 { _ = app.update(.left) }
     press(&app, .press, try place(of: "■", in: &app))
     let first = try #require(try play(app)[SpaceTimePanel.self].selected)
-    #expect(try play(app).focus == .spaceTime && first.time > .zero)
+    #expect(try play(app).workspace.focus == .spaceTime && first.time > .zero)
     _ = app.update(.character("e"))
     let row = try place(of: "round=14", in: &app)
     press(&app, .press, row)
@@ -153,7 +154,7 @@ import Wording
     #expect(try play(app).status.contains("round=13"))
     _ = app.update(.escape)
     press(&app, .press, try place(of: "votes  ", in: &app))
-    #expect(try play(app).focus == .inspector)
+    #expect(try play(app).workspace.focus == .inspector)
     _ = app.update(.character("y"))
     #expect(try play(app).status.contains("votes"))
   }

@@ -6,6 +6,7 @@ import TUI
 import Testing
 
 @testable import App
+@testable import Views
 
 /// The last lesson by keyboard, and what comes after it.
 @Suite struct OwnSystemTests {

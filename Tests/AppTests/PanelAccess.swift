@@ -1,21 +1,20 @@
 @testable import App
+@testable import Views
 
-/// Only tests may reach the state of a panel. The program knows a panel by its protocol alone.
+/// Only tests may reach into a panel. The program knows panels by their protocol alone.
 extension Play {
-  /// The panel of a type, with what it keeps.
   subscript<P: Panel>(_ type: P.Type) -> P {
-    get { panels[P.id] as? P ?? P() }
-    set { if panels[P.id] != nil { panels[P.id] = newValue } }
+    get { P.id.index.flatMap { workspace.panels[$0] as? P } ?? P() }
+    set { if let index = P.id.index { workspace.panels[index] = newValue } }
   }
 
-  @discardableResult
-  mutating func change<P: Panel, Answer>(_ type: P.Type, _ act: (inout P, inout Play) -> Answer) -> Answer {
-    var panel = self[type]
-    panels[P.id] = nil
-    let answer = act(&panel, &self)
-    panels[P.id] = panel
-    followPanels()
-    return answer
+  /// Calls one of a panel's methods and applies the intents that it returns.
+  mutating func change<P: Panel>(_ type: P.Type, _ body: (inout P, ViewContext) -> [Intent]) {
+    let context = context
+    for intent in body(&self[type], context) { apply(intent) }
+    refreshPanels()
   }
 
+  /// How far the lesson's page can scroll, which is 0 if it fits.
+  var maxLessonOffset: Int { layout[.lesson].flatMap { LessonPane(in: context)?.maxOffset(in: $0) } ?? 0 }
 }

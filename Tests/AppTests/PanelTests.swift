@@ -6,7 +6,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// What the panels beside the cluster promise to a reader.
 @Suite struct PanelTests {
@@ -53,7 +53,7 @@ import Testing
     var seen: [String] = []
     for _ in 0..<4 {
       _ = play.update(.down)
-      seen.append(play[HistoryPanel.self].operationUnderCursor(in: play)?.spoken ?? "")
+      seen.append(play[HistoryPanel.self].operationUnderCursor(in: play.context)?.spoken ?? "")
       let rows = try Self.history(play).rows
       #expect(rows.contains { $0.contains("►") && $0.contains((seen.last ?? "?").prefix(9)) }, "\(rows)")
     }
@@ -100,7 +100,7 @@ import Testing
     let theme = Theme(.dark, glyphs: level)
     let rect = try #require(play.layout[.chart])
     // What a frame has no time for is read first.
-    while play.isReading { play.followPanels() }
+    while play.isReading { play.refreshPanels() }
     let before = play.drawn(theme)
     for _ in 0..<6 { _ = play.update(.left) }
     let after = play.drawn(theme)
@@ -140,12 +140,12 @@ import Testing
     play.size = Size(200, 60)
     _ = play.run(line: "seek 2s")
     var canvas = Canvas(Size(100, 12))
-    play[ChartsPanel.self].pane(play, Theme()).draw(on: &canvas, in: Rect(canvas.size))
+    play[ChartsPanel.self].pane(in: play.context, Theme()).draw(on: &canvas, in: Rect(canvas.size))
     let shown = canvas.rows.filter { row in nodes.contains { row.contains(" \($0) ") } }.count
     #expect(
       shown < 9 && canvas.rows.contains { $0.contains("and \(9 - shown) more nodes") }, "\(canvas.rows)")
     canvas = Canvas(Size(100, 40))
-    play[ChartsPanel.self].pane(play, Theme()).draw(on: &canvas, in: Rect(canvas.size))
+    play[ChartsPanel.self].pane(in: play.context, Theme()).draw(on: &canvas, in: Rect(canvas.size))
     #expect(!canvas.rows.contains { $0.contains("more nodes") })
   }
 

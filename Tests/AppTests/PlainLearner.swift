@@ -4,7 +4,7 @@ import Lessons
 import Sessions
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Somebody who takes lessons line by line and knows their answers and solutions.
 final class PlainLearner {

@@ -8,7 +8,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Lessons taken line by line, without a screen.
 @Suite struct PlainLessonTests {

@@ -1,5 +1,5 @@
 import Platform
-import Drawing
+@testable import Views
 import Engine
 import Foundation
 import Lessons

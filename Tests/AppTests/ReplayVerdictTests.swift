@@ -6,7 +6,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// What a replay shows is said when it was watched, or when the learner goes to its end.
 @Suite struct ReplayVerdictTests {
@@ -59,7 +59,7 @@ import Testing
   @Test func `the table of runs has one row of a run that is replayed`() throws {
     var play = try Self.atContrast()
     _ = play.run(line: "view runs")
-    #expect(play[RunsPanel.self].pane(play, Theme()).rows.count { $0.name == "majority" } == 1)
+    #expect(play[RunsPanel.self].pane(in: play.context, Theme()).rows.count { $0.name == "majority" } == 1)
   }
 
   @Test func `without a screen the verdict comes after what happened`() throws {

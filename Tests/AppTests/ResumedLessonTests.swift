@@ -61,7 +61,7 @@ import Testing
     try again.resume(short.path)
     let play = try Self.play(again)
     #expect(play.lesson?.marks(in: play.session).map(\.holds) == [true, true, false], "\(play.status)")
-    #expect(play.lesson?.evidence.verbs.contains("node_view") == true && play.fog == nil)
+    #expect(play.lesson?.evidence.verbs.contains("node_view") == true && play.viewpoint == nil)
   }
 
   @Test func `a restart forgets the labels in the recording too`() throws {
@@ -73,8 +73,8 @@ import Testing
 
   @Test(.long) func `fog is where it was, in a lesson and in free play`() throws {
     let home = Home()
-    #expect(try Self.resumed(home, after: ["node-view q"]).fog == NodeID(1))
-    #expect(try Self.resumed(home, after: ["node-view q", "node-view off"]).fog == nil)
+    #expect(try Self.resumed(home, after: ["node-view q"]).viewpoint == NodeID(1))
+    #expect(try Self.resumed(home, after: ["node-view q", "node-view off"]).viewpoint == nil)
     var app = home.app()
     try app.open(system: "gossip-trio")
     Self.type(["seek 2s", "op p tell q", "node-view r"], &app)
@@ -82,7 +82,7 @@ import Testing
     var again = home.app()
     try again.resume(try #require(home.files.entries().first { $0.name.hasPrefix("gossip") }).path)
     let play = try Self.play(again)
-    #expect(play.fog == NodeID(2) && play.lesson == nil)
+    #expect(play.viewpoint == NodeID(2) && play.lesson == nil)
   }
 
   @Test func `hints are counted in the progress file, once each`() throws {

@@ -5,7 +5,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// The questions that return, on the screen and line by line.
 @Suite struct ReviewTests {

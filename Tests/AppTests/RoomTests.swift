@@ -6,7 +6,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// What the screen does with the room that there is.
 @Suite struct RoomTests {
@@ -23,19 +23,19 @@ import Testing
     var play = try Play.free("heartbeat-failover", size)
     _ = play.run(line: "seek 425ms")
     let layout = play.layout
-    #expect(layout[.diagram] != nil && layout[.spaceTime] != nil && play.focus == .diagram)
+    #expect(layout[.diagram] != nil && layout[.spaceTime] != nil && play.workspace.focus == .diagram)
     #expect(play.drawn().rows.contains { $0.contains(" Space-time ") })
     try Self.press("t", &play)
-    #expect(play.focus == .spaceTime && play.layout == layout)
+    #expect(play.workspace.focus == .spaceTime && play.layout == layout)
     try Self.press("t", &play)
-    #expect(play.focus == .diagram && play.layout[.spaceTime] == nil)
+    #expect(play.workspace.focus == .diagram && play.layout[.spaceTime] == nil)
     for panel in PanelID.allCases where panel != .diagram && panel != .spaceTime {
       #expect(play.layout[panel] == layout[panel], "nothing else moves: \(panel)")
     }
     try Self.press("t escape", &play)
-    #expect(play.focus == .diagram && play.layout == layout, "Esc gives the keys back")
+    #expect(play.workspace.focus == .diagram && play.layout == layout, "Esc gives the keys back")
     try Self.press("tab", &play)
-    #expect(play.focus == .spaceTime)
+    #expect(play.workspace.focus == .spaceTime)
     try Self.press("left", &play)
     #expect(play[SpaceTimePanel.self].selected != nil, "arrows select events once it has the keys")
     try Self.press("escape escape v", &play)
@@ -188,13 +188,15 @@ import Testing
     _ = play.run(line: "seek 500ms")
     try Self.press("t 1 right left enter left enter 1", &play)
     #expect(
-      play.status.hasPrefix("No: A is after B") && play[SpaceTimePanel.self].asksForOrder, "\(play.status)")
+      play.status.hasPrefix("No: A is after B") && play[SpaceTimePanel.self].causality.awaitsAnswer,
+      "\(play.status)")
     #expect(play.footer.prefix(3).map(\.key) == ["1", "2", "3"])
     try Self.press("3", &play)
-    #expect(play.status.hasPrefix("No: ") && play[SpaceTimePanel.self].picks.count == 2)
+    #expect(play.status.hasPrefix("No: ") && play[SpaceTimePanel.self].causality.picks.count == 2)
     try Self.press("2", &play)
-    #expect(play.status.hasPrefix("Right: A is after B") && !play[SpaceTimePanel.self].asksForOrder)
+    #expect(play.status.hasPrefix("Right: A is after B") && !play[SpaceTimePanel.self].causality.awaitsAnswer)
     try Self.press("enter", &play)
-    #expect(play[SpaceTimePanel.self].picks.count == 1, "after the right one the next pick begins anew")
+    #expect(
+      play[SpaceTimePanel.self].causality.picks.count == 1, "after the right one the next pick begins anew")
   }
 }

@@ -7,7 +7,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// The table of runs, in a lesson that names its columns and in free play.
 @Suite struct RunsTests {
@@ -78,7 +78,7 @@ import Wording
   @Test func `a row is asked when it is bookmarked, and the present one as it is now`() throws {
     var play = try Self.scene(Size(80, 24))
     func rows() -> [[String]] {
-      play[RunsPanel.self].pane(play, Theme()).rows.map {
+      play[RunsPanel.self].pane(in: play.context, Theme()).rows.map {
         [$0.name + ($0.isPresent ? "*" : "")] + $0.values.map(RunGrid.cell)
       }
     }
@@ -95,7 +95,7 @@ import Wording
   @Test func `after a restart the present run still has one row, and each bookmarked one its own`() throws {
     var play = try Self.scene(Size(80, 24))
     func names() -> [String] {
-      play[RunsPanel.self].pane(play, Theme()).rows.map { $0.name + ($0.isPresent ? "*" : "") }
+      play[RunsPanel.self].pane(in: play.context, Theme()).rows.map { $0.name + ($0.isPresent ? "*" : "") }
     }
     _ = play.run(line: "bookmark mine")
     _ = play.update(.character("0"))
@@ -122,13 +122,13 @@ import Wording
     table.follow(session, columns: lesson.steps[0].layout?.columns ?? [])
     #expect(table.rows(of: session).first?.values == [.int(2), .time(.milliseconds(2)), .bool(false)])
     play = Play(LessonRun(lesson), session, step: "act")
-    #expect(play[RunsPanel.self].pane(play, Theme()).rows.map(\.name) == ["calm", "mine"])
+    #expect(play[RunsPanel.self].pane(in: play.context, Theme()).rows.map(\.name) == ["calm", "mine"])
   }
 
   @Test func `up and down choose a run and Enter compares it with the present one`() throws {
     var play = try Self.scene(Size(100, 30))
     _ = play.run(line: "focus runs")
-    #expect(play.focus == .runs)
+    #expect(play.workspace.focus == .runs)
     _ = play.update(.down)
     #expect(play.status == "This is the last run.")
     _ = play.update(.enter)
@@ -143,9 +143,9 @@ import Wording
     var play = try Self.scene(Size(100, 30))
     let rect = try #require(play.layout[.runs])
     _ = play.update(Mouse(.press, Point(rect.x + 3, rect.y + 2)), on: nil)
-    #expect(play.focus == .runs && play[RunsPanel.self].selected == 0, "\(play.status)")
+    #expect(play.workspace.focus == .runs && play[RunsPanel.self].selected == 0, "\(play.status)")
     #expect(play.status == "Enter compares calm with mine, the current run.")
-    let pane = play[RunsPanel.self].pane(play, Theme())
+    let pane = play[RunsPanel.self].pane(in: play.context, Theme())
     #expect(pane.row(at: Point(rect.x, rect.y + 1), in: rect) == nil)
     #expect(pane.row(at: Point(rect.x, rect.y + 3), in: rect) == 1)
     #expect(pane.row(at: Point(rect.x, rect.y + 4), in: rect) == nil)
@@ -175,7 +175,7 @@ import Wording
     for line in ["seek 1s", "op user write greeting bye", "seek 2s", "bookmark one", "view runs"] {
       _ = play.run(line: line)
     }
-    #expect(play.focus == .runs && play.layout[.diagram] == nil)
+    #expect(play.workspace.focus == .runs && play.layout[.diagram] == nil)
     let rows = play.drawn().rows.joined(separator: "\n")
     #expect(rows.contains("one") && rows.contains("not ok"))
     _ = play.update(.escape)
@@ -187,13 +187,13 @@ import Wording
     _ = play.run(line: "node-view n1")
     let rows = play.drawn().rows.joined(separator: "\n")
     #expect(rows.contains("A node can't see") && !rows.contains("calm"))
-    #expect(play[RunsPanel.self].lines(in: play).isEmpty)
+    #expect(play.workspace.describe([.runs], in: play.context).isEmpty)
   }
 
   @Test func `without a screen the runs are told as lines`() throws {
     let play = try Self.scene(Size(0, 0))
     #expect(
-      play[RunsPanel.self].lines(in: play) == [
+      play[RunsPanel.self].describe(in: play.context) == [
         "Runs:", "- calm: reads 2, slowest 2 ms, n2 died no",
         "- mine (now): reads 1, slowest 2 ms, n2 died yes",
       ])
@@ -201,27 +201,27 @@ import Wording
 
   @Test func `a panel that the lesson names and that has no room is what Tab leads to`() throws {
     var play = try Self.scene(Size(80, 24), panels: "history")
-    #expect(play.footer.contains { $0 == ("tab", "lesson, history") }, "\(play.focus)")
+    #expect(play.footer.contains { $0 == ("tab", "lesson, history") }, "\(play.workspace.focus)")
     _ = play.run(line: "focus lesson")
     #expect(play.footer.contains { $0 == ("tab", "history") })
     _ = play.run(line: "focus cluster")
     for _ in 0..<2 { _ = play.update(.tab) }
-    #expect(play.focus == .history && play.layout[.history] != nil)
+    #expect(play.workspace.focus == .history && play.layout[.history] != nil)
     play = try Self.scene(Size(80, 24), panels: "runs history")
     #expect(play.layout[.runs] != nil, "the runs are beside the cluster")
-    #expect(play.panelsInOrder.prefix(4) == [.diagram, .lesson, .runs, .history])
+    #expect(play.workspace.tabOrder(in: play.context).prefix(4) == [.diagram, .lesson, .runs, .history])
     play.size = Size(100, 30)
     #expect(play.layout[.runs] != nil && play.layout[.history] != nil && play.layout[.diagram] != nil)
   }
 
   @Test func `a lesson opens space-time with its stamps, and leaves what the learner turned to`() throws {
     var play = try Self.scene(Size(100, 30), panels: "space-time", show: "stamps: vector")
-    #expect(play.picture == .spaceTime && play[SpaceTimePanel.self].stamps == .vector)
-    #expect(play.layout[.spaceTime] != nil && play.home == .spaceTime)
+    #expect(play.workspace.stage == .spaceTime && play[SpaceTimePanel.self].stamps == .vector)
+    #expect(play.layout[.spaceTime] != nil && play.context.home == .spaceTime)
     _ = play.run(line: "view cluster")
     _ = play.run(line: "set stamps none")
     _ = play.update(.enter)
-    #expect(play.picture != .spaceTime && play[SpaceTimePanel.self].stamps == .none)
+    #expect(play.workspace.stage != .spaceTime && play[SpaceTimePanel.self].stamps == .none)
   }
 
   @Test func `a table too wide shortens words first, then leaves out columns, and says so`() throws {
@@ -251,18 +251,18 @@ import Wording
   func `the runs stand beside a low cluster only where its cards stay`(
     _ narrow: CardSize
   ) {
-    let layout = Layout(
+    let layout = ScreenLayout(
       Size(80, 24), open: [.lesson, .runs], named: [.runs],
-      wishes: [.runs: PanelWish(size: Size(32, 5), leastWidth: 22)],
+      preferredSizes: [.runs: PreferredSize(size: Size(32, 5), minimumWidth: 22)],
       cards: { $0.width < 78 ? narrow : .small })
     #expect((layout[.runs] == nil) == (narrow == .chip))
     #expect(layout[.diagram]?.width == (narrow == .chip ? 80 : 48))
   }
 
   @Test func `where only narrow cards have room the table sets its columns close before it leaves one out`() {
-    let layout = Layout(
+    let layout = ScreenLayout(
       Size(80, 24), open: [.lesson, .runs], named: [.runs],
-      wishes: [.runs: PanelWish(size: Size(32, 5), leastWidth: 28)],
+      preferredSizes: [.runs: PreferredSize(size: Size(32, 5), minimumWidth: 28)],
       cards: { $0.width > 55 ? .small : $0.width > 50 ? .narrow : .chip })
     #expect(layout[.runs]?.width == 28 && layout[.diagram]?.width == 52)
   }

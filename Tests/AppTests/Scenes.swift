@@ -3,7 +3,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Scenes made by hand: what a simulation would show at one instant.
 enum Scenes {
@@ -241,7 +241,7 @@ struct Screen {
 
   func draw(_ size: Size, _ theme: Theme) -> Canvas {
     var canvas = Canvas(size)
-    let layout = Layout(size, open: open)
+    let layout = ScreenLayout(size, open: open)
     for (panel, rect) in layout.panels {
       switch panel {
       case .diagram:

@@ -8,7 +8,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// What the space-time diagram promises of its signs and words, its cursor and its scale.
 @Suite struct SpaceTimePictureTests {
@@ -31,7 +31,7 @@ import Wording
   }
   /// The room of the picture, and its scale.
   static func scale(_ play: Play) throws -> TimeScale {
-    let pane = play[SpaceTimePanel.self].pane(play, Theme())
+    let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
     return pane.scale(in: pane.places(in: try #require(play.layout[.spaceTime])).room)
   }
   static func rows(_ play: Play, _ theme: Theme = Theme()) throws -> [String] {
@@ -110,7 +110,7 @@ import Wording
     let chosen = try #require(pane.chosen)
     let own = try #require(vectors[chosen.index])
     let scale = pane.scale(in: pane.places(in: rect).room)
-    #expect(!scale.shows(chosen.time), "the selected event is in the picture: this shows nothing")
+    #expect(!scale.shows(chosen.time), "the selected event is in the stage: this shows nothing")
     var canvas = Canvas(Size(rect.maxX, rect.maxY))
     pane.draw(on: &canvas, in: rect)
     var cells: [Point: [TraceEvent]] = [:]
@@ -154,14 +154,14 @@ import Wording
       var seen: Set<Character> = []
       for event in events.prefix(8) {
         _ = play.run(line: "seek \(event.time.microseconds)us")
-        play.change(SpaceTimePanel.self) { $0.select(event, in: &$1) }
+        play.change(SpaceTimePanel.self) { $0.select(event, in: $1) }
         _ = play.run(line: "seek \(end)ms")
-        let pane = play[SpaceTimePanel.self].pane(play, Theme())
+        let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
         seen.formUnion(try Self.checkSigns(pane, rect, "\(system), \(event) on the left"))
       }
       for event in events.suffix(8) {
         // The picture is held at the start.
-        var pane = play[SpaceTimePanel.self].pane(play, Theme())
+        var pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
         pane.selected = event.index
         pane.wish.anchor = .zero
         seen.formUnion(try Self.checkSigns(pane, rect, "\(system), \(event) on the right"))
@@ -177,7 +177,7 @@ import Wording
       play.selection = .node(NodeID(node))
       play[SpaceTimePanel.self].selected = nil
       try SpaceTimeTests.press("left left", &play)
-      let pane = play[SpaceTimePanel.self].pane(play, Theme())
+      let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
       let event = try #require(pane.chosen)
       let room = pane.places(in: rect).room
       let scale = pane.scale(in: room)
@@ -202,11 +202,11 @@ import Wording
     _ = play.run(line: "scale coarser")
     _ = play.run(line: "scale coarser")
     try SpaceTimeTests.press("left enter", &play)
-    #expect(play[SpaceTimePanel.self].asksForOrder)
+    #expect(play[SpaceTimePanel.self].causality.awaitsAnswer)
     let text = try Self.rows(play).joined(separator: "\n")
     #expect(text.contains("AB") || (text.contains("A") && text.contains("B")), "\(text)")
     let scale = try Self.scale(play)
-    let picks = play[SpaceTimePanel.self].picks
+    let picks = play[SpaceTimePanel.self].causality.picks
     #expect(scale.place(picks[0].time) == scale.place(picks[1].time), "else this shows nothing")
   }
 
@@ -223,7 +223,7 @@ import Wording
 
   @Test func `the scale of time is made finer and coarser by key, and is as by itself again`() throws {
     var play = try SpaceTimeTests.scene(Size(100, 30))
-    #expect(play.reason(against: .view(.scale(.finer))) != nil)
+    #expect(play.reason(against: .view(.panel(.scale(.finer)))) != nil)
     try SpaceTimeTests.press("t", &play)
     let usual = try Self.scale(play).perCell
     try SpaceTimeTests.press(")", &play)
@@ -268,12 +268,12 @@ import Wording
 
   @Test func `in fog a node's messages are seen as far as it knows them`() throws {
     var play = try Self.play("gossip-trio", nodes: 3, Size(140, 40), ["seek 8s", "node-view n1"])
-    let pane = play[SpaceTimePanel.self].pane(play, Theme())
+    let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
     let scale = try Self.scale(play)
     let own = (0..<play.world.traceCount).map { play.world.traceEvent($0) }
       .filter { $0.node == NodeID(0) && scale.shows($0.time) }
     let text = try Self.rows(play).joined(separator: "\n")
-    #expect(pane.fog == NodeID(0))
+    #expect(pane.viewpoint == NodeID(0))
     for kind in [TraceView.Kind.send, .receive] {
       let names = own.filter { $0.kind == kind }.compactMap(\.message)
       #expect(names.contains { text.contains($0.numbered) }, "\(kind)\n\(text)")
@@ -307,7 +307,7 @@ import Wording
       _ = play.update(.enter)
     }
     #expect(play.lesson?.step.id == step)
-    let asked = play[SpaceTimePanel.self].pane(play, Theme()).asked
+    let asked = play[SpaceTimePanel.self].pane(in: play.context, Theme()).asked
     let names = try #require(play.lesson?.layout.events)
     #expect(!names.isEmpty && asked.compactMap { $0 }.count == names.count)
     let scale = try Self.scale(play)
@@ -340,7 +340,7 @@ import Wording
       expected += sign
     }
     _ = play.run(line: "seek +300ms")
-    let tape = TimelinePanel.pane(play, Theme(), in: Rect(play.size), isFocused: false)
+    let tape = TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false)
     let signs = tape.marks.filter { $0.sign != .violation }.map { Character($0.sign.scalar) }
     #expect(String(signs) == expected)
     let rect = try #require(play.layout[.timeline])
@@ -355,7 +355,7 @@ import Wording
       "seek 1s", "crash n3", "seek 4s", "restart n3", "seek 5s", "freeze n2 for 2s", "seek 8s",
       "partition n1 | n2 n3", "seek 12s", "crash n1", "seek 15s", "heal", "seek 20s",
     ] { _ = play.run(line: line) }
-    let spells = TimelinePanel.pane(play, Theme(), in: Rect(play.size), isFocused: false).spells
+    let spells = TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false).spells
     #expect(spells.map(\.label) == ["n3 down", "n2 frozen", "partition", "n1 down"])
     #expect(
       spells.map { $0.end.map { ($0 - .zero).inMicroseconds / 1_000_000 } } == [4, 7, 15, nil])
@@ -364,7 +364,7 @@ import Wording
     for label in ["n3 down", "n2 frozen", "partition", "n1 down"] { #expect(row.contains(label), "\(row)") }
     _ = play.run(line: "node-view n2")
     #expect(
-      TimelinePanel.pane(play, Theme(), in: Rect(play.size), isFocused: false).spells.isEmpty,
+      TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false).spells.isEmpty,
       "nobody inside can know")
   }
 

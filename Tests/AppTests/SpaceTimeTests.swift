@@ -9,7 +9,7 @@ import Wording
 import Workloads
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 @Suite struct SpaceTimeTests {
   static func at(_ milli: Int64) -> Instant { Instant(microseconds: milli * 1000) }
@@ -52,11 +52,11 @@ import Workloads
     _ = play.run(line: "set stamps vector")
     try Self.press("t 1 up left left left", &play)
     let event = try #require(play[SpaceTimePanel.self].selected)
-    let stamp = try #require(play[SpaceTimePanel.self].pane(play, Theme()).stamp(event))
+    let stamp = try #require(play[SpaceTimePanel.self].pane(in: play.context, Theme()).stamp(event))
     #expect(stamp.hasPrefix("[") && play.status.contains("vector \(stamp)"), "\(play.status)")
     #expect(Golden.text(play.drawn()).contains(stamp))
     _ = play.run(line: "set stamps none")
-    #expect(play[SpaceTimePanel.self].pane(play, Theme()).stamp(event) == nil)
+    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).stamp(event) == nil)
   }
 
   @Test func `vectors are those of the engine, also after going back`() throws {
@@ -64,7 +64,7 @@ import Workloads
     _ = play.run(line: "set stamps vector")
     try Self.press("t", &play)
     func check() throws {
-      let pane = play[SpaceTimePanel.self].pane(play, Theme())
+      let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
       for node in play.world.nodes {
         let last = (0..<play.world.traceCount).reversed().lazy.map { play.world.traceEvent($0) }
           .first { $0.isCounted && $0.node == node.id }
@@ -83,7 +83,7 @@ import Workloads
   /// The stamp beside the last event of a node that has this Lamport time, in the rows above and below it.
   private static func isStamped(_ number: Int, at node: Int, _ play: Play) throws -> Bool {
     let inside = try #require(play.layout[.spaceTime]).inset(by: 1)
-    let pane = play[SpaceTimePanel.self].pane(play, Theme())
+    let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
     let canvas = play.drawn()
     let scale = pane.scale(
       in: Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height))
@@ -194,21 +194,22 @@ import Workloads
     let first = try #require(play[SpaceTimePanel.self].selected)
     try Self.press("down down enter", &play)
     let second = try #require(play[SpaceTimePanel.self].selected)
-    #expect(first.node != second.node && play[SpaceTimePanel.self].asksForOrder, "\(play.status)")
+    #expect(first.node != second.node && play[SpaceTimePanel.self].causality.awaitsAnswer, "\(play.status)")
     let truth = Causality(play.world, from: first.index, to: second.index).order(first.index, second.index)
     for order in CausalOrder.allCases {
       var copy = play
       try Self.press("\(order.number)", &copy)
       #expect(copy.status.hasPrefix(order == truth ? "Right: " : "No: "), "\(copy.status)")
-      #expect(copy[SpaceTimePanel.self].asksForOrder == (order != truth), "a wrong answer is given again")
+      #expect(
+        copy[SpaceTimePanel.self].causality.awaitsAnswer == (order != truth), "a wrong answer is given again")
       var typed = play
       _ = typed.run(line: "label \(order.rawValue)")
       #expect(typed.status == copy.status)
     }
     try Self.press("escape", &play)
-    #expect(play[SpaceTimePanel.self].picks.isEmpty && play.picture == .spaceTime)
+    #expect(play[SpaceTimePanel.self].causality.picks.isEmpty && play.workspace.stage == .spaceTime)
     try Self.press("escape q", &play)
-    #expect(play.picture != .spaceTime && play.focus == .diagram)
+    #expect(play.workspace.stage != .spaceTime && play.workspace.focus == .diagram)
   }
 
   /// A lesson whose goal is two right labels, at its goal.
@@ -253,7 +254,7 @@ import Workloads
   @Test func `labels by key are evidence: a goal about them is reached, and why stays to be read`() throws {
     var play = try Self.labelling(Size(100, 30))
     try Self.press("t 1 right left enter left enter", &play)
-    #expect(play[SpaceTimePanel.self].asksForOrder, "\(play.status)")
+    #expect(play[SpaceTimePanel.self].causality.awaitsAnswer, "\(play.status)")
     try Self.press("1", &play)
     #expect(play.status.hasPrefix("No: A is after B"))
     #expect(play.lesson?.evidence.claims.map(\.isRight) == [false])
@@ -262,7 +263,7 @@ import Workloads
     #expect(play.lesson?.evidence.claims.map(\.isRight) == [true])
     #expect(play.lesson?.stage == .open)
     try Self.press("escape enter", &play)
-    let first = try #require(play[SpaceTimePanel.self].picks.first.flatMap(play.world.name))
+    let first = try #require(play[SpaceTimePanel.self].causality.picks.first.flatMap(play.world.name))
     #expect(play.status.contains("That's A. Pick B"), "\(first)")
     try Self.press("left left enter 2", &play)
     #expect(play.status.hasPrefix("Right: "))
@@ -299,16 +300,16 @@ import Workloads
   @Test func `an event of a future that is no more is not shown as selected`() throws {
     var play = try Self.scene(Size(100, 30))
     try Self.press("t 1 up enter", &play)
-    #expect(play[SpaceTimePanel.self].pane(play, Theme()).chosen != nil)
+    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen != nil)
     _ = play.run(line: "seek 100ms")
     #expect(
-      play[SpaceTimePanel.self].pane(play, Theme()).chosen == nil
-        && play[SpaceTimePanel.self].pane(play, Theme()).picks.isEmpty)
+      play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen == nil
+        && play[SpaceTimePanel.self].pane(in: play.context, Theme()).picks.isEmpty)
     _ = play.run(line: "crash n1")
     _ = play.run(line: "seek 425ms")
-    #expect(play[SpaceTimePanel.self].pane(play, Theme()).chosen == nil)
+    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen == nil)
     try Self.press("left", &play)
-    #expect(play[SpaceTimePanel.self].pane(play, Theme()).chosen != nil)
+    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen != nil)
   }
 
   @Test func `fog shows only the events of one node`() throws {
@@ -338,7 +339,8 @@ import Workloads
       let pane = SpaceTimePane(
         world, theme: Theme(.dark, glyphs: GlyphLevel.allCases[round % 3]),
         selected: round % 4 == 0 ? nil : random(world.traceCount), picks: [random(world.traceCount)],
-        node: NodeID(random(5)), fog: round % 9 == 0 ? NodeID(random(5)) : nil, isTurned: round % 2 == 0,
+        node: NodeID(random(5)), viewpoint: round % 9 == 0 ? NodeID(random(5)) : nil,
+        isTurned: round % 2 == 0,
         isFocused: true)
       pane.draw(on: &canvas, in: rect)
       for y in 0..<canvas.size.height {

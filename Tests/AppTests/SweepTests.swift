@@ -5,7 +5,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 @Suite struct SweepTests {
   /// Panes drawn by hand at `rect` on a canvas full of `#`, which must stay outside of it.
@@ -15,7 +15,7 @@ import Testing
       [
         DiagramPane(screen.scene, theme: theme, selection: screen.selection, isFocused: true),
         DiagramPane(screen.scene, theme: theme, painting: [NodeID(0): 0, NodeID(1): 1]),
-        DiagramPane(screen.scene, theme: theme, fog: NodeID(1)),
+        DiagramPane(screen.scene, theme: theme, viewpoint: NodeID(1)),
         DiagramPane(screen.scene, theme: theme, selection: .link(Direction(NodeID(1), NodeID(0)))),
         EventsPane(screen.trace, count: 61, roster: screen.scene.roster, theme: theme, selected: 60),
         TimelinePane(

@@ -6,7 +6,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Logs as tapes, and numbers as bars: what they show of any system that has such tables.
 @Suite struct TapePanelTests {
@@ -73,7 +73,7 @@ import Testing
   @Test func `v leads to both, and an unknown table is named with the nearest one`() throws {
     var play = try Self.written(1)
     _ = play.update(.character("v"))
-    #expect(play.picture == .barChart)
+    #expect(play.workspace.stage == .barChart)
     _ = play.run(line: "view bars nodse")
     #expect(play.status == "No table with numbers \"nodse\"; did you mean \"nodes\"?")
     _ = play.run(line: "view tape nodes")

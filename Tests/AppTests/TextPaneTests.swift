@@ -3,7 +3,7 @@ import Sampling
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 @Suite struct TextPaneTests {
   private func look(

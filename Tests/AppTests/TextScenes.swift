@@ -6,7 +6,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Pages of real lessons, and a menu with everything in it.
 enum TextScenes {

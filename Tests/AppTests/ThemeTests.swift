@@ -3,7 +3,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// The colours of epochs and nodes, as people with different eyes see them.
 @Suite struct ThemeTests {

@@ -6,7 +6,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// A lesson in another language on the screen, and the setting for it.
 @Suite struct TranslatedLessonTests {

@@ -5,7 +5,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Every view at every size that a terminal can have, also those that nobody would choose.
 @Suite struct ViewSweepTests {
@@ -29,11 +29,14 @@ import Testing
     case .menu(let menu):
       return [("menu", { MenuPane(menu, theme: $2).draw(on: &$0, in: $1) })]
     case .play(let play):
-      let scene = play.seenScene
+      let scene = play.context.scene
       var parts: [(String, (inout Canvas, Rect, Theme) -> Void)] = PanelID.allCases.map { panel in
         (
           panel.rawValue,
-          { play.draw(panel, PanelFrame(scene: scene, theme: $2, cache: DiagramCache()), on: &$0, in: $1) }
+          { canvas, rect, theme in
+            let frame = PanelFrame(scene: scene, theme: theme, cache: DiagramCache())
+            play.draw(panel, on: &canvas, in: rect, play.context, frame)
+          }
         )
       }
       if let overlay = play.overlay {

@@ -8,7 +8,7 @@ import TUI
 import Testing
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// All views of the program as whole screens, each made by the commands and keys that lead to it.
 enum Views {

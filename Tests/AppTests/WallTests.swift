@@ -5,7 +5,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// The wall of a partition: the picture that the program is about.
 @Suite struct WallTests {

@@ -6,7 +6,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// Why something is as it is: what the sentence says, and where Enter goes.
 @Suite struct WhyTests {
@@ -27,10 +27,10 @@ import Wording
   /// Puts the inspector's cursor on the first line of a subject.
   static func inspect(at subject: InspectorRow.Subject, of node: Int, _ play: inout Play) throws {
     play.selection = .node(NodeID(node))
-    play.focus = .inspector
+    play.workspace.focus = .inspector
     for line in 0..<60 {
       play[InspectorPanel.self].line = line
-      if play[InspectorPanel.self].pane(play, play.seenScene).subject == subject { return }
+      if play[InspectorPanel.self].pane(in: play.context, play.context.scene).subject == subject { return }
     }
     Issue.record("the inspector has no line for \(subject)")
   }
@@ -104,7 +104,7 @@ import Wording
     try Self.inspect(at: .clock, of: 1, &play)
     _ = play.update(.character("y"))
     #expect(play.status.contains("n2's clock was set at 0.900 s"), "\(play.status)")
-    play.focus = .diagram
+    play.workspace.focus = .diagram
     play.selection = .link(Direction(NodeID(0), NodeID(1)))
     _ = play.update(.character("y"))
     #expect(play.status.hasPrefix("n1>n2 last changed at 0.800 s, by the command cut n1>n2"))
@@ -150,17 +150,17 @@ import Wording
     _ = play.run(line: "filter kind timer")
     let timers = (0..<world.traceCount).filter { world.traceKind($0) == .timer }
     #expect(play[EventsPanel.self].scan.found == timers && !timers.isEmpty)
-    play.focus = .events
-    play.isZoomed = true
+    play.workspace.focus = .events
+    play.workspace.isZoomed = true
     let text = Golden.text(FogTests.screen(play, Size(100, 30)))
     #expect(text.contains("\(timers.count) of \(world.traceCount)") && text.contains("filter kind timer"))
     // Back in time the list is shorter, and whole again at the edge.
     _ = play.run(line: "seek 2s")
     _ = play.run(line: "seek end")
-    play.followPanels()
+    play.refreshPanels()
     #expect(play[EventsPanel.self].scan.found == timers)
     _ = play.update(.home)
-    #expect(play[EventsPanel.self].eventUnderCursor(in: play) == timers.first)
+    #expect(play[EventsPanel.self].eventUnderCursor(in: play.context) == timers.first)
     _ = play.update(.enter)
     #expect(play.world.traceCount - 1 <= timers[0] + 8 && play.world.traceCount > timers[0])
     _ = play.run(line: "filter off")
@@ -169,7 +169,7 @@ import Wording
 
   @Test func `a scan in small parts finds the same as one of all`() throws {
     let play = try Self.failover([(1_000, "crash n1"), (3_000, "restart n1")], until: 20_000)
-    let question = EventScan.Question(filter: EventFilter(node: "n1"), fog: nil, generation: 1)
+    let question = EventScan.Question(filter: EventFilter(node: "n1"), viewpoint: nil, generation: 1)
     var whole = EventScan()
     var parts = EventScan()
     whole.follow(play.world, question, limit: .max / 4)
@@ -179,18 +179,18 @@ import Wording
 
   @Test func `a text is found back in the events, and marked without colour`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
-    play.focus = .events
-    play.isZoomed = true
+    play.workspace.focus = .events
+    play.workspace.isZoomed = true
     _ = play.run(line: "find promote")
-    let first = try #require(play[EventsPanel.self].eventUnderCursor(in: play))
+    let first = try #require(play[EventsPanel.self].eventUnderCursor(in: play.context))
     #expect(play.world.traceLine(first).text.contains("promote"))
     let canvas = FogTests.screen(play, Size(100, 30))
     #expect(canvas.cells.count { $0.style.attributes.contains(.reverse) } >= 7)
     _ = play.update(.character("n"))
-    let second = play[EventsPanel.self].eventUnderCursor(in: play)
+    let second = play[EventsPanel.self].eventUnderCursor(in: play.context)
     #expect(second != first || play.status.contains("No earlier"))
     _ = play.update(.character("N"))
-    #expect(play[EventsPanel.self].eventUnderCursor(in: play) == first)
+    #expect(play[EventsPanel.self].eventUnderCursor(in: play.context) == first)
   }
 
   @Test(arguments: [
@@ -215,16 +215,16 @@ import Wording
       var play = try Self.failover(
         [(1_000, "crash n1"), (1_200, "clock n2 +40ms drift 50ppm")], until: 1_400)
       play.size = size
-      play.isZoomed = true
+      play.workspace.isZoomed = true
       try Self.inspect(at: .field("epoch"), of: 1, &play)
-      play.isZoomed = true
+      play.workspace.isZoomed = true
       _ = play.update(.character("y"))
       return play
     }
     try Golden.look(at: "inspector") { try inspector($0).drawn($1) }
     try Golden.look(at: "events") { size, theme in
       var play = try inspector(size)
-      play.focus = .events
+      play.workspace.focus = .events
       _ = play.run(line: "filter node n2")
       for _ in 0..<3 { _ = play.update(.up) }
       return play.drawn(theme)
@@ -240,7 +240,7 @@ import Wording
 
   @Test func `on the tape y tells of the last mark`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
-    play.focus = .timeline
+    play.workspace.focus = .timeline
     _ = play.update(.character("y"))
     #expect(play.status.hasPrefix("Epoch 2 began at 1."), "\(play.status)")
     #expect(play.status.contains(", when the timer promote fired. Enter jumps there."), "\(play.status)")
@@ -260,7 +260,7 @@ import Wording
     var play = try Self.failover([(1_000, "partition n1 west | n2 n3")], until: 1_500)
     let world = play.world
     let lost = try #require((0..<world.traceCount).last { world.traceKind($0) == .lost })
-    play.focus = .events
+    play.workspace.focus = .events
     play[EventsPanel.self].cursor = lost
     _ = play.update(.character("y"))
     #expect(play.status.contains("is lost: partition between n2 and n1"), "\(play.status)")

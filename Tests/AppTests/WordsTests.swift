@@ -7,7 +7,7 @@ import TUI
 import Wording
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// What people read: values, times and sentences on the screen.
 @Suite struct WordsTests {
@@ -52,9 +52,9 @@ import Wording
   func `no disk and no memory shows how it is written in the program`(_ system: String) throws {
     let play = try play(system)
     for id in play.roster.ids {
-      let pane = InspectorPane(play.seenScene, selection: .node(id), theme: Theme())
+      let pane = InspectorPane(play.context.scene, selection: .node(id), theme: Theme())
       var told = pane
-      told.details = InspectorDetails(play.world, Scene(play.world), .node(id), fog: nil)
+      told.details = InspectorDetails(play.world, Scene(play.world), .node(id), viewpoint: nil)
       for line in told.lines {
         #expect(!line.contains(/[A-Za-z]\(.*:|Optional|Instant|nil|\[\[/), "\(system): \(line)")
         #expect(!line.contains(/\d(us|ms)\b/), "\(system): \(line)")
@@ -138,8 +138,8 @@ import Wording
 
   @Test func `a long status takes one of the two rows of keys, and nothing else moves`() throws {
     let size = Size(80, 24)
-    let short = Layout(size, open: [.events])
-    let long = Layout(size, open: [.events], statusRows: 2)
+    let short = ScreenLayout(size, open: [.events])
+    let long = ScreenLayout(size, open: [.events], statusRows: 2)
     #expect(short[.status]?.height == 1 && long[.status]?.height == 2)
     #expect(short[.footer]?.height == 2 && long[.footer]?.height == 1)
     #expect(short[.diagram] == long[.diagram] && short[.timeline] == long[.timeline])

@@ -8,7 +8,7 @@ import Wording
 import Workloads
 
 @testable import App
-@testable import Drawing
+@testable import Views
 
 /// What takes long shows how far it is, and Esc stops it.
 @Suite struct WorkTests {

@@ -80,7 +80,7 @@ import Testing
 
   /// Where wall clocks, hashing order and the standard library's chance would break the determinism of runs.
   private static let deterministic = [
-    "Engine", "Checkers", "HistoryAnalysis", "Systems", "Sessions", "Conditions", "Lessons", "Drawing", "TUI",
+    "Engine", "Checkers", "HistoryAnalysis", "Systems", "Sessions", "Conditions", "Lessons", "Views", "TUI",
   ]
   /// Words that no code there may have. A word is a run of letters and digits.
   private static let bannedWords: Set<Substring> = [
@@ -123,7 +123,7 @@ import Testing
 
   @Test func `nothing reaches into a panel, and nothing reads the status back`() throws {
     let reaching = #/\wPanel\.self[^,]|as[?!] \w+Panel\b|(?:status|verdict)\.(?:has|contains)/#
-    for file in try SourceTree.files(in: "Sources/App") + SourceTree.files(in: "Sources/Drawing") {
+    for file in try SourceTree.files(in: "Sources/App") + SourceTree.files(in: "Sources/Views") {
       for (index, line) in file.code.enumerated() where line.contains(reaching) {
         Issue.record("\(file.path):\(index + 1): \(line)")
       }
@@ -156,6 +156,21 @@ import Testing
     }
   }
 
+  @Test func `every panel is in the catalog and has a folder of its own`() throws {
+    let files = try SourceTree.files(in: "Sources/Views")
+    let catalog = try #require(files.first { $0.path.hasSuffix("/PanelCatalog.swift") })
+    let declaration = #/struct (\w+): Panel \{/#
+    var folders: Set<[Substring]> = []
+    for file in files {
+      for line in file.code where line.hasSuffix(": Panel {") {
+        let name = try #require(line.wholeMatch(of: declaration)).1
+        #expect(catalog.lines.contains("  \(name).self,"), "\(name)")
+        #expect(folders.insert(file.path.split(separator: "/").dropLast()).inserted, "\(file.path)")
+      }
+    }
+    #expect(folders.count > 10)
+  }
+
   @Test func neitherTheAppNorTheTerminalKnowsASystem() throws {
     let type = #/struct (\w+): System\b/#
     let name = #/name: "([a-z0-9-]+)", version:/#
@@ -166,7 +181,7 @@ import Testing
       file.lines.compactMap { $0.firstMatch(of: name).map { String($0.1) } }
     }
     #expect(systems.count >= 3 && names.count == systems.count)
-    for file in try ["App", "Drawing", "TUI"].flatMap({ try SourceTree.files(in: "Sources/\($0)") }) {
+    for file in try ["App", "Views", "TUI"].flatMap({ try SourceTree.files(in: "Sources/\($0)") }) {
       for name in systems + names {
         for number in file.lineNumbers(of: name) { Issue.record("\(file.path):\(number) names \(name)") }
       }

@@ -1,4 +1,5 @@
 import TUI
+import Views
 
 /// One row of the table that keys, footer, help and palette are made from.
 package struct TableRow: Sendable {
@@ -39,7 +40,7 @@ package struct TableRow: Sendable {
 
 /// The one table of keys: those that work everywhere, those of each panel, and what has no key.
 package enum CommandTable {
-  package static let rows = everywhere + Panels.types.flatMap { $0.keys } + lines
+  package static let rows = everywhere + PanelInfo.all.flatMap(panelRows) + lines
 
   private static let everywhere: [TableRow] = [
     row(.playOrPause, "space", "play / pause", "play", "play"),
@@ -85,8 +86,8 @@ package enum CommandTable {
     row(
       .nextView, "v", "next view: cluster, space-time, space-time turned, charts, runs, tape, gantt, bars",
       nil, "view cluster"),
-    row(.view(.scale(.finer)), ")", "space-time: zoom in", nil, "scale finer"),
-    row(.view(.scale(.coarser)), "(", "space-time: zoom out", nil, "scale coarser"),
+    row(.view(.panel(.scale(.finer))), ")", "space-time: zoom in", nil, "scale finer"),
+    row(.view(.panel(.scale(.coarser))), "(", "space-time: zoom out", nil, "scale coarser"),
     row(.allEvents, "e", "all events", "events", "focus events"),
     row(.find, "/", "search the events, or the lesson if it has focus", "find", "find vote"),
     row(
@@ -151,6 +152,17 @@ package enum CommandTable {
     row("set motion ", "turn message animation on or off", "set motion off"),
     row("set speed ", "default playback speed", "set speed 1/4"),
   ]
+
+  /// Returns the rows for a panel's keys and for its `view` command.
+  private static func panelRows(_ panel: PanelInfo) -> [TableRow] {
+    let keys = panel.keys.map {
+      TableRow(.panelKey(panel.id, $0.key), $0.key.description, $0.help, $0.label, $0.example, in: panel.id)
+    }
+    guard let view = panel.view, let help = view.help else { return keys }
+    let line = "view \(view.name)"
+    let example = view.exampleArgument.isEmpty ? line : "\(line) \(view.exampleArgument)"
+    return keys + [row(view.parseArgument == nil ? line : line + " ", help, example)]
+  }
 
   private static func row(_ line: String, _ title: String, _ command: String) -> TableRow {
     TableRow(line: line, title: title, command: command)

@@ -1,3 +1,4 @@
+import Views
 import Checkers
 import Engine
 import Sessions
@@ -91,7 +92,7 @@ package struct Prompt: Equatable, Sendable {
     case .run: play.runNames
     case .goal: play.lesson?.goalIDs ?? []
     case .table: play.world.schema.tables.map(\.name)
-    case .panel: play.panelsInOrder.map(\.rawValue)
+    case .panel: play.workspace.tabOrder(in: play.context).map(\.rawValue)
     }
   }
 

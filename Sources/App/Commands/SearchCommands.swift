@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Wording
 
@@ -27,7 +27,7 @@ extension ViewCommand {
     var filter = reader.isAtEnd ? EventFilter.all : try filter(&reader)
     try reader.expectEnd(or: ["text"])
     filter.text = words[(place + 1)...].joined(separator: " ")
-    return .filter(filter)
+    return .panel(.filter(filter))
   }
 
   /// `why`, `why g1`, `why g1 2`

@@ -1,6 +1,6 @@
 import Checkers
 import Conditions
-import Drawing
+import Views
 import Engine
 import Lessons
 import Wording
@@ -14,25 +14,6 @@ package enum ViewCommand: Hashable, Sendable {
   }
   package enum Extent: String, CaseIterable, Sendable { case step, lesson, all }
 
-  /// What has the cluster's place: a panel, and what it is to show.
-  package struct View: Hashable, Sendable {
-    let panel: PanelID
-    /// What stands behind the panel's name.
-    var argument = ""
-
-    package static let cluster = View(panel: .diagram)
-    package static let spaceTime = View(panel: .spaceTime)
-    /// Time runs the other way.
-    package static let turned = View(panel: .spaceTime, argument: "turned")
-    package static let charts = View(panel: .chart)
-    package static let runs = View(panel: .runs)
-
-    static let names = Panels.types.compactMap { $0.viewName }
-    var text: String { (Panels.type(of: panel)?.viewName ?? "") + (argument.isEmpty ? "" : " \(argument)") }
-  }
-  /// How much time a cell of the space-time diagram stands for.
-  package enum Scale: String, CaseIterable, Sendable { case finer, coarser, usual }
-
   case play, pause
   case speed(Speed)
   case step, stepBack
@@ -43,16 +24,8 @@ package enum ViewCommand: Hashable, Sendable {
   case select(String), selectMessage
   case focus(String)
   case zoom
-  case view(View)
-  case scale(Scale)
-  /// How the event picked first stands to the second.
-  case label(CausalOrder)
-  /// How two events stand that are named.
-  case labelEvents(EventLabel)
-  /// In which order the clients' operations took effect. Without any, the learner begins to say it.
-  case order(GivenOrder)
-  /// A snapshot through the run; nil moves its line to the selected event.
-  case snapshot(GlobalSnapshot?)
+  case view(StagedView)
+  case panel(PanelCommand)
   case fog(String?)
   case bookmark(String)
   case why
@@ -66,7 +39,6 @@ package enum ViewCommand: Hashable, Sendable {
   case note(String)
   case find(String)
   case findNext(isForward: Bool)
-  case filter(EventFilter)
   case next, previous
   case answer(Int, sure: Int?)
   case hint
@@ -99,10 +71,7 @@ package enum ViewCommand: Hashable, Sendable {
     case .focus: .focus
     case .zoom: .zoom
     case .view: .view
-    case .scale: .scale
-    case .label, .labelEvents: .label
-    case .order: .order
-    case .snapshot: .snapshot
+    case .panel(let command): command.verb
     case .fog: .fog
     case .bookmark: .bookmark
     case .why, .whyGoal: .why
@@ -110,7 +79,6 @@ package enum ViewCommand: Hashable, Sendable {
     case .saveRun: .saveRun
     case .note: .note
     case .find, .findNext: .find
-    case .filter: .filter
     case .next: .next
     case .previous: .previous
     case .answer: .answer
@@ -145,14 +113,9 @@ package enum ViewCommand: Hashable, Sendable {
     case .saveRun(let text), .note(let text): text
     case .selectMessage: "message"
     case .view(let view): view.text
-    case .scale(let scale): scale.rawValue
-    case .label(let order): order.rawValue
-    case .labelEvents(let label): label.text
-    case .order(let order): order.text
-    case .snapshot(let snapshot): snapshot?.text ?? ""
+    case .panel(let command): command.arguments
     case .fog(let node): node ?? "off"
     case .whyGoal(let id, let part): id + (part.map { " \($0)" } ?? "")
-    case .filter(let filter): filter.words
     case .answer(let option, let sure): "\(option)" + (sure.map { " sure \($0)" } ?? "")
     case .replay(let run, let name, let command): "\(run) as \(name) with \(command)"
     case .compare(let left, let right): "\(left) \(right)"
@@ -226,10 +189,10 @@ package enum ViewCommand: Hashable, Sendable {
       reader.offer(.panel)
       return .focus(try reader.bare("a panel such as lesson").text)
     case .zoom: return .zoom
-    case .view: return try view(&reader)
-    case .label: return try label(&reader)
-    case .order: return .order(try GivenOrder(&reader))
-    case .snapshot: return .snapshot(reader.isAtEnd ? nil : try GlobalSnapshot(&reader))
+    case .view: return .view(try StagedView(&reader))
+    case .label: return .panel(try label(&reader))
+    case .order: return .panel(.order(try GivenOrder(&reader)))
+    case .snapshot: return .panel(.snapshot(reader.isAtEnd ? nil : try GlobalSnapshot(&reader)))
     case .fog:
       reader.offer(.endpoint)
       if reader.take(word: "off") || reader.isAtEnd { return .fog(nil) }
@@ -243,7 +206,7 @@ package enum ViewCommand: Hashable, Sendable {
       return .answer(option, sure: try reader.integer("how sure you are, 1 to 3", in: 1...3))
     case .hint: return .hint
     case .why: return try why(&reader)
-    case .filter: return .filter(try filter(&reader))
+    case .filter: return .panel(.filter(try filter(&reader)))
     case .replay: return try replay(&reader, line)
     case .compare: return try compare(&reader)
     case .chaos: return try chaos(&reader)
@@ -251,7 +214,7 @@ package enum ViewCommand: Hashable, Sendable {
     case .lessons: return .lessons
     case .help: return .help
     case .quit: return .quit
-    case .scale: return .scale(try reader.choice(of: Scale.self))
+    case .scale: return .panel(.scale(try reader.choice(of: PanelCommand.Scale.self)))
     // With a text behind them, `searching` has read these already.
     case .find:
       reader.offer(words: ["next", "previous"])
@@ -269,15 +232,7 @@ package enum ViewCommand: Hashable, Sendable {
     return .chaos(reader.isAtEnd ? 100 : try reader.integer("the number of fault plans", in: 1...100_000))
   }
 
-  private static func view(_ reader: inout TokenReader) throws(Diagnostic) -> ViewCommand {
-    let name = try reader.choice(of: View.names)
-    guard let panel = Panels.types.first(where: { $0.viewName == name }) else {
-      throw reader.unexpected("a view")
-    }
-    return .view(View(panel: panel.id, argument: try panel.readView(&reader)))
-  }
-
-  private static func label(_ reader: inout TokenReader) throws(Diagnostic) -> ViewCommand {
+  private static func label(_ reader: inout TokenReader) throws(Diagnostic) -> PanelCommand {
     reader.offer(.endpoint)
     var rest = reader
     _ = rest.take()

@@ -40,7 +40,7 @@ final class TaskProgress: Sendable {
 
   func begin(_ title: String) { known.withLock { $0 = (title, 0) } }
   /// Notes how much is done, from 0 to 1. Returns false when nobody waits for the rest.
-  func goesOn(_ share: Double) -> Bool {
+  func report(_ share: Double) -> Bool {
     known.withLock { $0.share = share }
     return isAwaited
   }

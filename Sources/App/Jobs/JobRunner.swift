@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import TUI
 import Wording
 

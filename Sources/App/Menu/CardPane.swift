@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Lessons
 import TUI
 
@@ -53,22 +53,5 @@ package struct CardPane: Pane {
     var rows = TextRows(width: min(96, max(1, width)), theme: theme)
     rows.add(card.lines, theme: theme)
     return rows
-  }
-}
-
-extension TextRows {
-  /// Adds the lines of a reference card or a recap.
-  mutating func add(_ lines: [ReferenceCard.Line], theme: Theme) {
-    for line in lines {
-      switch line {
-      case .heading(let text):
-        gap()
-        add(text, style: theme.style(.accent).adding(.bold))
-      case .text(""): gap()
-      case .text(let text): add(text)
-      case .item(let text): add(text, lead: [Span("- ", theme.style(.muted))])
-      case .code(let text): add("`\(text)`", lead: [Span("  ")])
-      }
-    }
   }
 }

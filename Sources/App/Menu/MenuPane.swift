@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import TUI
 
 /// What the menu shows: sections of rows, one of which is selected.

@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Lessons
 import TUI
 

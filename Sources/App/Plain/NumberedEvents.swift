@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Wording
 
@@ -7,7 +8,7 @@ extension Play {
     guard let node = roster.id(named: name) else {
       return [unknownName("No node or client named", name, among: roster.names)]
     }
-    if let fog, fog != node { return ["\(name) is hidden in this node's view."] }
+    if let viewpoint, viewpoint != node { return ["\(name) is hidden in this node's view."] }
     let events = (0..<world.traceCount).lazy.map(world.traceEvent).filter { $0.isCounted && $0.node == node }
     let numbered = Array(events.enumerated()).suffix(40)
     guard !numbered.isEmpty else { return ["Nothing has happened on \(name) yet."] }

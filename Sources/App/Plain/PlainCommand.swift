@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Sessions
 import TUI
@@ -30,11 +30,26 @@ extension Play {
   var standing: [String] {
     let place = session.end <= session.now ? "" : ", rewound from \(minutes(session.end))"
     var out = ["At \(minutes(session.now)) of the run \(session.name), seed \(world.setup.seed)\(place)."]
-    if let fog { out.append("Showing only what \(roster.name(fog)) knows. Type node-view off to exit.") }
-    out += world.nodes.filter { fog == nil ? !$0.isSpare : $0.id == fog }.map(sentence)
-    if fog == nil { out += network + flights }
-    out += seriesLines + panels.lines(in: self)
+    if let viewpoint {
+      out.append("Showing only what \(roster.name(viewpoint)) knows. Type node-view off to exit.")
+    }
+    out += world.nodes.filter { viewpoint == nil ? !$0.isSpare : $0.id == viewpoint }.map(sentence)
+    if viewpoint == nil { out += network + flights }
+    out += seriesLines + workspace.describe(in: context)
     return out
+  }
+
+  /// The system's own series for the last second, one sentence per chart.
+  private var seriesLines: [String] {
+    let own = viewpoint == nil ? OwnSeries.all(of: world).filter { !$0.values.isEmpty } : []
+    guard let seconds = own.map(\.values.count).max() else { return [] }
+    var titles: [String] = []
+    for series in own where !titles.contains(series.schema.chart) { titles.append(series.schema.chart) }
+    return titles.map { title in
+      let parts = own.filter { $0.schema.chart == title }
+      let words = parts.map { "\($0.schema.name) \($0.values.last ?? 0)\($0.schema.unit.suffix)" }
+      return "\(title) in second \(seconds): \(words.joined(separator: ", "))."
+    }
   }
 
   /// A client has no fields to tell.
@@ -71,7 +86,7 @@ extension Play {
   private var flights: [String] {
     let flights = world.flights
     guard !flights.isEmpty else { return ["No messages are in flight."] }
-    if workplace == .deliveries {
+    if workspace.actionPanel(in: context) == .deliveries {
       return ["In flight (type a message's number to deliver it):"]
         + DeliveryLine.lines(of: flights).enumerated().map { place, line in
           "\(place + 1). \(line.text(in: roster, width: .max)), overtaken by \(line.age)"
@@ -92,9 +107,9 @@ extension Play {
 
   /// Everything about what is selected.
   var inspected: [String] {
-    var inspecting = self
-    inspecting.focus = .inspector
-    return panels[.inspector]?.lines(in: inspecting) ?? []
+    var context = context
+    context.focus = .inspector
+    return workspace.describe([.inspector], in: context)
   }
 
   // MARK: help
@@ -145,5 +160,14 @@ extension Play {
     // Signs are also what is printed.
     if case .set(.glyphs) = command { return false }
     return command.verb.isForScreens
+  }
+}
+
+extension SeriesSchema.Unit {
+  fileprivate var suffix: String {
+    switch self {
+    case .perSecond, .count: ""
+    case .milliseconds: "ms"
+    }
   }
 }

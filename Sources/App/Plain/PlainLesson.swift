@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Lessons
 
 /// A lesson without a screen: lines go in, lines come out, and nothing that was printed changes any more.

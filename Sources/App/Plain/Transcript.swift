@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Lessons
 import Sessions
@@ -44,8 +45,12 @@ struct Transcript: Sendable {
     let line = Self.trimmed(raw)
     guard !line.hasPrefix("#") else { return [] }
     play.status = ""
-    play.focus = play.lesson?.isQuestionOpen == true ? .lesson : .diagram
-    if play.focus == .diagram, play.workplace == .deliveries, Int(line) != nil { play.focus = .deliveries }
+    play.workspace.focus = play.lesson?.isQuestionOpen == true ? .lesson : .diagram
+    if play.workspace.focus == .diagram, play.workspace.actionPanel(in: play.context) == .deliveries,
+      Int(line) != nil
+    {
+      play.workspace.focus = .deliveries
+    }
     let commands = play.session.branches.commands.count
     let input = line.isEmpty && !raw.isEmpty ? "space" : line
     let requests = perform(input, &play)
@@ -128,7 +133,7 @@ struct Transcript: Sendable {
     case .page: said += page.map { $0.all() } ?? []
     case .events:
       let name = line.split(separator: " ").dropFirst().first.map(String.init)
-      said += name.map(play.numberedEvents) ?? Narrator.latest(40, in: play.world, fog: play.fog)
+      said += name.map(play.numberedEvents) ?? Narrator.latest(40, in: play.world, fog: play.viewpoint)
     case .card:
       said +=
         play.lesson.map { run in
@@ -203,7 +208,7 @@ struct Transcript: Sendable {
 
   private mutating func tellEvents(_ play: Play, folding: Bool, withoutCommand: Bool = false) {
     said += narrator.tell(
-      play.world, fog: play.fog, folding: folding, withoutCommand: withoutCommand)
+      play.world, fog: play.viewpoint, folding: folding, withoutCommand: withoutCommand)
   }
 
   /// Tells the page where it is another one, else what happened and what is new on it.
@@ -217,20 +222,22 @@ struct Transcript: Sendable {
       said += new.all(after: page)
       // Such a page cannot be understood without its panel.
       if !lesson.isFinished, lesson.pageIndex == 0,
-        lesson.layout.showsCluster == false || play.workplace == .dials
+        lesson.layout.showsCluster == false || play.workspace.actionPanel(in: play.context) == .settings
       {
-        said += play.panels.lines(in: play)
+        said += play.workspace.describe(in: play.context)
       }
     } else {
       // What was just told as an event needs no second time.
       let isTold = said.last.map { $0.hasSuffix(status) } ?? false
       let news = page.map(new.news) ?? []
       if !status.isEmpty, !isTold, !(play.statusLine.repeatsPage && !news.isEmpty) {
-        said.append(status == play.lastEvent ? "At \(clock(play.session.now))s: \(status)" : status)
+        said.append(status == play.playhead.lastEvent ? "At \(clock(play.session.now))s: \(status)" : status)
       }
       said += news
       // What a turned dial has changed in the text.
-      if play.workplace == .dials { said += new.view.prose.filter { page?.view.prose.contains($0) == false } }
+      if play.workspace.actionPanel(in: play.context) == .settings {
+        said += new.view.prose.filter { page?.view.prose.contains($0) == false }
+      }
     }
     page = new
   }

@@ -55,7 +55,7 @@ extension Play {
   /// Whether something is worked on that takes the keys.
   package var isWorking: Bool { if case .work = overlay { true } else { false } }
   /// Whether a panel has not read all of the run that it shows.
-  package var isReading: Bool { comparing == nil && panels.isReading(self) }
+  package var isReading: Bool { comparing == nil && workspace.isLoading(in: context) }
 
   /// How many events a slice of a seek has: a few milliseconds.
   private static var slice: Int { 4_000 }
@@ -87,7 +87,7 @@ extension Play {
     case .seek(_, let goal):
       switch session.advance(to: goal, mostEvents: Self.slice) {
       case .underWay: return
-      case .reached: status = arrival
+      case .reached: status = playhead.arrival
       case .paused: _ = sayAlert()
       }
       stopWorking()

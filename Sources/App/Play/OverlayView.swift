@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Sessions
 import TUI
@@ -38,7 +38,8 @@ extension Play {
     case .help, .work: StatusLine(text: "")
     case .prompt, nil:
       // Beside a run to watch, the lesson says already why it has paused.
-      !isZoomed && lesson?.stage == .open && lesson?.runEnd != nil && lesson?.pause(in: session) == status
+      !workspace.isZoomed && lesson?.stage == .open && lesson?.runEnd != nil
+        && lesson?.pause(in: session) == status
         ? StatusLine(text: "Paused. Press Space to continue.") : statusLine
     }
   }

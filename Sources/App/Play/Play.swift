@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Lessons
 import Sessions
@@ -28,8 +28,8 @@ struct PlaybackState: Sendable {
 package struct PartitionPainting: Sendable {
   /// The side of each endpoint: 0 or 1.
   var sides: [NodeID: Int]
-  /// The picture that the cluster covers meanwhile.
-  var coveredPicture: PanelID?
+  /// The panel that was on the stage before the cluster replaced it.
+  var coveredStage: PanelID?
 }
 
 /// The lines of the prompt.
@@ -68,19 +68,15 @@ package struct Play: Sendable {
   var typedNumber: Int?
   /// The node that was selected last: what a message leaves behind that is gone.
   private var chosenNode: NodeID?
-  package internal(set) var fog: NodeID? { didSet { if fog != oldValue { session.note(fog: fog) } } }
+  package internal(set) var viewpoint: NodeID? {
+    didSet { if viewpoint != oldValue { session.note(fog: viewpoint) } }
+  }
 
-  var panels = Panels()
-  package internal(set) var focus = PanelID.diagram
-  package internal(set) var isZoomed = false
-  /// The panel that has the cluster's place.
-  var picture = PanelID.diagram
-  /// Whether space-time was put away where it would stand with the cluster by itself.
-  var isSpaceTimePutAway = false
+  package internal(set) var workspace = Workspace()
   /// The partition that is being painted.
   package internal(set) var painting: PartitionPainting?
   /// The size of the screen, for what depends on how much is seen.
-  package var size = Size(80, 24) { didSet { if size != oldValue { followSize(from: oldValue) } } }
+  package var size = Size(80, 24) { didSet { if size != oldValue { resize(from: oldValue) } } }
 
   /// What just happened, or why not.
   var statusLine = StatusLine(text: "")
@@ -92,7 +88,7 @@ package struct Play: Sendable {
   /// Two runs that are compared instead of one being played.
   var comparing: CompareState?
   /// What is searched for, in whatever panel has the keys.
-  var needle = ""
+  var searchText = ""
   /// What `y` was told last, until another key is pressed.
   var inquiry = Inquiry()
   var prompts = PromptLines()
@@ -122,7 +118,7 @@ package struct Play: Sendable {
       ? "This is a recording. Press Space to play, or < > , . to move through it."
       : "Press Space to play, c to crash a node, p to partition"
         + Self.asking(in: session.world) + "."
-    followPanels()
+    refreshPanels()
   }
 
   /// What `i` does here, where it does anything.
@@ -149,13 +145,13 @@ package struct Play: Sendable {
       status = "Welcome back. Press Space to play, or Enter to continue."
     }
     guard let node = recording.fog.flatMap({ roster.id(named: $0) }) else { return }
-    fog = node
+    viewpoint = node
     selection = .node(node)
-    followPanels()
+    refreshPanels()
   }
   private mutating func begin(_ run: LessonRun) {
     lesson = run
-    focus = .lesson
+    workspace.focus = .lesson
     turnPage()
   }
 
@@ -170,6 +166,10 @@ package struct Play: Sendable {
   @inline(__always) var world: any World { session.world }
   var roster: Roster { session.world.roster }
   var text: CommandText { session.text }
+  /// The number of options in the page's question, or nil if it has none.
+  var optionCount: Int? {
+    if case .question(let question, _) = lesson?.page.task { question.options.count } else { nil }
+  }
 
   /// Whether the page would offer a hint to somebody who does nothing for a while.
   package var waitsForIdle: Bool { overlay == nil && !isPlaying && lesson?.mayOfferHint == true }
@@ -215,14 +215,14 @@ package struct Play: Sendable {
       if lesson?.runEnd != nil { statusLine.repeatsPage = true }
     }
     pauseAtEnd()
-    if !isPlaying { followPanels() }
+    if !isPlaying { refreshPanels() }
   }
 
   /// Goes on to the next event or command, and says what it was.
   mutating func step() {
     isPlaying = false
     if isAtPlayEnd { return pause(endOfRun) }
-    if let fog { return step(toEventKnownTo: fog) }
+    if let viewpoint { return step(toEventKnownTo: viewpoint) }
     let records = world.traceCount
     let waiting = world.nodes.map(\.waiting)
     if let end = lesson?.playEnd, session.nextTime.map({ $0 > end }) ?? true {
@@ -232,10 +232,10 @@ package struct Play: Sendable {
       status = "End of the recording."
       return
     } else if !isReplay, !session.step() {
-      status = stopSentence ?? "Nothing else is scheduled."
+      status = playhead.stopReason ?? "Nothing else is scheduled."
       return
     }
-    status = lastEvent
+    status = playhead.lastEvent
     // What is not handled yet leaves no record.
     if world.traceCount == records,
       let node = zip(world.nodes, waiting).first(where: { $0.waiting > $1 })?.0
@@ -266,7 +266,7 @@ package struct Play: Sendable {
       lesson?.runEnd == nil || lesson?.stage == .done
     {
       pause(
-        stopSentence
+        playhead.stopReason
           ?? (world.flights.contains(where: \.isReady)
             ? "Messages are waiting. Press m to select one, then Enter to deliver it."
             : "Nothing else is scheduled. Make a move, or press > to skip ahead 1 s."))
@@ -291,14 +291,14 @@ package struct Play: Sendable {
     if case .message(let name) = selection, !world.flights.contains(where: { $0.name == name }) {
       selection = (chosenNode ?? roster.ids.first).map(Selection.node)
     }
-    followPanels()
+    refreshPanels()
     guard wasOpen, let lesson, lesson.stage == .done, lesson.goal != nil else { return }
     // Why it is right what the learner said stays to be read.
     let isSaid = verb.map(Claim.verbs.contains) ?? false
     status = (isSaid ? status + " " : "") + "Goal reached. Press Enter to continue."
     statusLine.repeatsPage = !isSaid
     // There Enter would pick an event or an operation, or deliver a message.
-    if focus == .spaceTime || focus == .deliveries || isSaid { focus = .lesson }
+    if workspace.focus == .spaceTime || workspace.focus == .deliveries || isSaid { workspace.focus = .lesson }
   }
 
   /// Another run can have fewer nodes than the one in which a node was selected.
@@ -306,7 +306,7 @@ package struct Play: Sendable {
     let count = roster.count
     func isMissing(_ id: NodeID) -> Bool { id.index >= count }
     if chosenNode.map(isMissing) == true { chosenNode = nil }
-    if fog.map(isMissing) == true { fog = nil }
+    if viewpoint.map(isMissing) == true { viewpoint = nil }
     let isGone =
       switch selection {
       case .node(let id): isMissing(id)
@@ -318,29 +318,32 @@ package struct Play: Sendable {
 
   /// The page has changed: its run may begin, its question takes the keys.
   mutating func turnPage() {
-    panels.turnPage()
+    workspace.turnPage(in: context)
     putAway = nil
     painting = nil
     // What was asked for on another page is seldom what this one is about.
     prompts.lastOperation = nil
-    fog = nil
+    viewpoint = nil
     guard let lesson else { return }
     isPlaying = lesson.page.allowed?.startsPlaying == true && lesson.stage == .open && !lesson.isFinished
-    isZoomed = lesson.step.isRecap && !lesson.isFinished
+    workspace.isZoomed = lesson.step.isRecap && !lesson.isFinished
     openPicture(of: lesson)
     let isRun = lesson.runEnd != nil && lesson.stage == .open
     if isRun || session.now == .zero { speed = comfortableSpeed(until: lesson.runEnd ?? lesson.longestEnd) }
     // A cluster that is already running should look alive, even if single messages are hard to follow.
     if isPlaying { speed = Speed.usual.slower }
     switch lesson.page.task {
-    case .goal where lesson.stage == .open || workplace == .dials, .act:
-      focus = workplace
-    case .run, .await: if workplace == .deliveries { focus = workplace }
-    case .question, .contrast, .read, .goal: focus = .lesson
+    case .goal where lesson.stage == .open || workspace.actionPanel(in: context) == .settings, .act:
+      workspace.focus = workspace.actionPanel(in: context)
+    case .run, .await:
+      if workspace.actionPanel(in: context) == .deliveries {
+        workspace.focus = workspace.actionPanel(in: context)
+      }
+    case .question, .contrast, .read, .goal: workspace.focus = .lesson
     }
     status = invitation(to: lesson) ?? status
     selectNode()
-    followPanels()
+    refreshPanels()
   }
   /// Opens what the lesson names in the diagram's place where a step says so; what the learner chose stays
   /// until then.
@@ -349,8 +352,8 @@ package struct Play: Sendable {
     let isSaid = shownStep == nil || lesson.step.layout?.panels.isEmpty == false
     shownStep = lesson.stepIndex
     guard isSaid else { return }
-    if let stamps = lesson.layout.stamps { hand(.set(.stamps(stamps))) }
-    setPicture(namedPicture(on: size))
+    if let stamps = lesson.layout.stamps { send(.stampsChanged(stamps), to: .spaceTime) }
+    restoreLessonStage()
   }
   /// On a new page the keys act on a node of the system again, not on what the page before was about.
   private mutating func selectNode() {
@@ -362,7 +365,8 @@ package struct Play: Sendable {
   /// On a chart of work, the pieces of work are to be followed, and not the messages.
   func comfortableSpeed(until end: Instant?) -> Speed {
     let speed = Self.comfortable(for: world, end: end)
-    return named.contains(.gantt) && speed.simulated(.seconds(1)) < .seconds(1) ? .usual : speed
+    return context.lessonPanels.contains(.gantt) && speed.simulated(.seconds(1)) < .seconds(1)
+      ? .usual : speed
   }
   /// A speed at which a message can be followed, no faster than the clock, and at which a scripted run takes
   /// a minute at most.

@@ -8,15 +8,18 @@ extension Play {
     let step = lesson?.step.id
     let page = lesson?.pageIndex ?? 0
     let size = size
-    let zoomed = isZoomed
-    let focused = focus
+    let zoomed = workspace.isZoomed
+    let focused = workspace.focus
     var play = Play(LessonRun(new, isPreview: true), LessonRun.session(for: new), step: step)
     if play.lesson?.step.id == step, page > 0, page < play.lesson?.pages.count ?? 0 {
       play.lesson?.open(page: page, in: &play.session)
       play.turnPage()
     }
-    (play.size, play.isZoomed, play.speed, play.prompts) = (size, zoomed, speed, prompts)
-    if focused != .diagram { play.focus = focused }
+    play.size = size
+    play.workspace.isZoomed = zoomed
+    play.speed = speed
+    play.prompts = prompts
+    if focused != .diagram { play.workspace.focus = focused }
     play.authoring = Authoring()
     play.status = "The file changed, so the lesson was reloaded."
     self = play

@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Lessons
 import Sessions
@@ -131,13 +131,13 @@ extension Play {
     case .selectMessage: selectMessage(by: 1)
     case .focus(let name): focus(on: name)
     case .zoom:
-      isZoomed.toggle()
-      status = isZoomed ? "Zoomed in. Press Z to see all the panels again." : "Showing all panels."
+      workspace.isZoomed.toggle()
+      status = workspace.isZoomed ? "Zoomed in. Press Z to see all the panels again." : "Showing all panels."
     case .view(let view): show(view)
-    case .scale, .label, .labelEvents, .order, .snapshot, .filter: hasEffect = hand(command)
+    case .panel(let command): hasEffect = send(command)
     case .fog(let node):
       setFog(node)
-      hasEffect = fog != nil && node.flatMap { roster.id(named: $0) } == fog
+      hasEffect = viewpoint != nil && node.flatMap { roster.id(named: $0) } == viewpoint
     case .why: askWhy()
     case .whyGoal(let id, let part): askWhy(goal: id, part: part)
     case .saveScenario(let path):
@@ -165,7 +165,7 @@ extension Play {
     case .replay(let run, let name, let line): replay(run, as: name, with: line)
     case .compare(let left, let right): compare((left, right))
     case .compareOff: compare(nil)
-    case .copy: return [.copy(focus)]
+    case .copy: return [.copy(workspace.focus)]
     case .chaos(let count): startChaos(count)
     case .chaosSeed(let seed): openChaos(seed: seed)
     case .lessons: return [.lessons]
@@ -174,7 +174,7 @@ extension Play {
     case .set(.speed(let speed)): travel(.speed(speed))
     case .set(let setting):
       status = setting.sentence
-      hand(command)
+      if case .stamps(let stamps) = setting { send(.stampsChanged(stamps), to: .spaceTime) }
       return [.set(setting)]
     }
     return []
@@ -218,12 +218,13 @@ extension Play {
     case .step: step()
     case .stepBack:
       isPlaying = false
-      if let fog { return stepBack(toEventKnownTo: fog) }
-      status = session.stepBack() ? lastEvent : "You're at the start of the run."
+      if let viewpoint { return stepBack(toEventKnownTo: viewpoint) }
+      status = session.stepBack() ? playhead.lastEvent : "You're at the start of the run."
     case .seek(let target):
       isPlaying = isPlaying && target != .start
       seek(target)
-    case .mark where fog != nil: status = "Markers are hidden in a node's view. Press V to see everything."
+    case .mark where viewpoint != nil:
+      status = "Markers are hidden in a node's view. Press V to see everything."
     case .mark(let isNext):
       isPlaying = false
       let times = session.marks.marks.map(\.instant)
@@ -233,7 +234,7 @@ extension Play {
         return
       }
       session.seek(to: found)
-      status = lastEvent
+      status = playhead.lastEvent
     default: break
     }
   }
@@ -256,7 +257,7 @@ extension Play {
     case .by(let time, let isBack):
       if go(to: isBack ? max(.zero, session.now - time) : session.now + time) { return }
     }
-    status = isWorking ? "Seeking." : arrival
+    status = isWorking ? "Seeking." : playhead.arrival
   }
 
   /// Goes to an instant; behind the live edge time runs up to it. True when the lesson has said something
@@ -281,12 +282,12 @@ extension Play {
       status = "Free play has no next step. Press L for the lessons."
       return
     }
-    if hand(.next) {
+    if send(.advance, to: .lesson) != nil {
       status = "Press Enter to keep reading."
       return
     }
     if lesson?.isQuestionOpen == true {
-      focus = .lesson
+      workspace.focus = .lesson
       return commitAnswer()
     }
     if let reminder = lesson?.next(in: &session) {
@@ -345,12 +346,12 @@ extension Play {
       overlay = .prompt(prompt)
       status = "From the solution: press Enter to run this line, then H for the next one."
       // The goal is watched, and what becomes of it.
-      focus = workplace
-      hand(.hint)
+      workspace.focus = workspace.actionPanel(in: context)
+      send(.hintRevealed, to: .lesson)
       return
     }
-    focus = .lesson
-    hand(.hint)
+    workspace.focus = .lesson
+    send(.hintRevealed, to: .lesson)
   }
 
   private mutating func reset(_ extent: ViewCommand.Extent) -> [Request] {
@@ -408,7 +409,7 @@ extension Play {
   private mutating func select(named name: String) {
     if let id = roster.id(named: name) {
       selection = .node(id)
-      let isHidden = fog.map { $0 != id } ?? false
+      let isHidden = viewpoint.map { $0 != id } ?? false
       status =
         isHidden
         ? "\(name) is hidden. Press V to switch to its view." : Sentence.of(world.node(id), in: world)
@@ -429,7 +430,7 @@ extension Play {
   }
   private mutating func setFog(_ node: String?) {
     guard let node else {
-      fog = nil
+      viewpoint = nil
       status = "Showing everything again. No node in the system has this view."
       return
     }
@@ -437,7 +438,7 @@ extension Play {
       status = unknownName("No node", node, among: roster.names)
       return
     }
-    fog = id
+    viewpoint = id
     selection = .node(id)
     status = "Showing only what \(node) knows. Press V to exit, or V on another node to switch."
   }
@@ -449,7 +450,7 @@ extension Play {
     }
     isPlaying = false
     selection = next
-    if world.isManual { focus = home }
+    if world.isManual { workspace.focus = context.home }
     tellSelectedMessage()
   }
 
@@ -468,10 +469,4 @@ extension Play {
     let acts = "\(deliver)d drops, u duplicates, o \(isHeld ? "releases" : "holds") it."
     status = "\(text.print(view.name))\(words)\(left). \(acts)"
   }
-}
-
-/// `No node "n7"; did you mean "n1"?`
-func unknownName(_ what: String, _ name: String, among known: [String]) -> String {
-  let near = didYouMean(name, among: known)
-  return "\(what) \(quotedForMessage(name))\(near.isEmpty ? "." : near)"
 }

@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Sessions
 import TUI
@@ -27,9 +27,9 @@ extension Play {
     isPlaying = false
     painting = nil
     // Two runs are seen from outside, by one who knows every node.
-    fog = nil
+    viewpoint = nil
     progress.begin("Comparing \(left) and \(right)")
-    let runs = Comparison(one, other, at: session.now) { progress.goesOn($0) }
+    let runs = Comparison(one, other, at: session.now) { progress.report($0) }
     comparing = CompareState(runs: runs)
     status = "Comparing \(left) and \(right). Playback keys move both. Press Esc to exit."
   }
@@ -148,7 +148,7 @@ extension Play {
     let own = runs.ownCommands
     let sides = [(runs.left, own.left), (runs.right, own.right)].map {
       session, commands -> ComparePane.Side in
-      var tape = TimelinePanel.pane(of: session, self, theme)
+      var tape = TimelinePane(session, lesson: lesson, theme: theme)
       tape.least = max(runs.left.end, runs.right.end)
       if let first = runs.first?.instant { tape.marks.append(.init(first, .parting)) }
       return ComparePane.Side(
@@ -200,17 +200,6 @@ extension Play {
     case .outcome: 2
     case .lost, .timer, .boot: 3
     default: 4
-    }
-  }
-}
-
-extension Difference {
-  /// What it is that differs: `n2 epoch`.
-  func label(in roster: Roster) -> String {
-    switch subject {
-    case .count(let name): name
-    case .node(let id, let field): "\(roster.name(id)) \(field)"
-    case .operation(let client, let words): "\(roster.name(client)) \(words)"
     }
   }
 }

@@ -6,7 +6,7 @@ extension Play {
   mutating func deliverSelected() -> [Request] {
     guard case .message(let name) = selection, deliver([name]) else { return [] }
     if let next = world.flights.first(where: \.isReady) { selection = .message(next.name) }
-    focus = home
+    workspace.focus = context.home
     return []
   }
 
@@ -23,7 +23,7 @@ extension Play {
     isPlaying = false
     let alert = session.advance(by: .zero) ? nil : lesson?.takeAlert(in: &session)
     refresh()
-    if !statusLine.repeatsPage { status = alert ?? lastEvent }
+    if !statusLine.repeatsPage { status = alert ?? playhead.lastEvent }
     return true
   }
 

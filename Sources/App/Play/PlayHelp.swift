@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Lessons
 import TUI
@@ -25,8 +26,8 @@ extension Play {
   private func keyRows(_ filter: String) -> [TableRow] {
     let needle = filter.lowercased()
     let parts: [(TableRow) -> Bool] = [
-      { $0.panel == focus }, { $0.panel == nil && !$0.keys.isEmpty },
-      { $0.panel != nil && $0.panel != focus }, { $0.keys.isEmpty },
+      { $0.panel == workspace.focus }, { $0.panel == nil && !$0.keys.isEmpty },
+      { $0.panel != nil && $0.panel != workspace.focus }, { $0.keys.isEmpty },
     ]
     let keys = parts.flatMap { CommandTable.rows.filter($0) }.filter { row in
       needle.isEmpty || row.title.lowercased().contains(needle) || row.command.contains(needle)
@@ -89,7 +90,7 @@ extension Play {
   }
   private func heading(_ row: TableRow) -> String {
     if let panel = row.panel {
-      return panel == focus ? "In this panel" : "In the \(panel.rawValue) panel"
+      return panel == workspace.focus ? "In this panel" : "In the \(panel.rawValue) panel"
     }
     if case .explain = row.action { return "Terms on the screen" }
     return row.keys.isEmpty ? "Commands without a key" : CommandTable.heading(of: row.action)
@@ -107,16 +108,15 @@ extension Play {
     case .slower: return ViewCommand.speed(speed.slower).text
     case .nextMessage: return ViewCommand.selectMessage.text
     case .spaceTime: return spaceTimeSwitch.text
-    case .nextView: return ViewCommand.view(nextView).text
-    case .filterKind, .filterNode: return panelCommand(for: row.action)?.text
+    case .nextView: return ViewCommand.view(workspace.nextView(in: context)).text
     case .why: return ViewCommand.why.text
-    case .enter(let panel): return panels[panel]?.commandOfEnter?.text
+    case .panelKey(let panel, let key) where !row.command.isEmpty: return command(for: key, in: panel)?.text
     case .copy: return ViewCommand.copy.text
     case .digit(1) where roster.count > 0 && lesson?.isQuestionOpen != true:
       return ViewCommand.select(roster.name(NodeID(0))).text
     case .fog:
       guard case .node(let id) = selection else { return nil }
-      return ViewCommand.fog(fog == id ? nil : roster.name(id)).text
+      return ViewCommand.fog(viewpoint == id ? nil : roster.name(id)).text
     default: return nil
     }
   }

@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Lessons
 import Sessions
@@ -36,14 +36,16 @@ extension Play {
   /// What a key does now: Enter is the lesson's where nothing was chosen in the panel that has the keys.
   private func action(for key: Key) -> Action? {
     if key.digit == 0, number(with: 0) != nil { return .digit(0) }
-    let action = CommandTable.action(for: key, in: focus)
+    let action = CommandTable.action(for: key, in: workspace.focus)
     return key == .enter && isEnterOfLesson ? .confirm : action
   }
 
   /// Why an action cannot be done now; nil when it can.
   package func reason(against action: Action) -> String? {
     if let reason = reasonWhileComparing(against: action) { return reason }
-    if panelCommand(for: action) != nil { return nil }
+    if action == .view(.undo), workspace.preview(.undo, to: workspace.focus, in: context) != nil {
+      return nil
+    }
     let verb = worldVerb(of: action)
     if isReplay, verb != nil || changesRun(action) {
       return "can't change a recording: press L to open a lesson or system"
@@ -66,18 +68,23 @@ extension Play {
     case .nextMessage, .previousMessage: !world.hasFlights ? "needs a message in flight" : nil
     case .operation: world.schema.requests.isEmpty ? "isn't available: this system takes no requests" : nil
     case .dial: world.schema.parameters.isEmpty ? "isn't available: this system has no settings" : nil
-    case .filterNode: "needs a selected node: press its number"
+    case .panelKey(let panel, let key): unmetRequirement(of: key, in: panel)
     case .back: lesson == nil ? "only works in a lesson: press L to pick one" : nil
     case .view(.hint):
       lesson == nil
         ? "only works in a lesson: press L to pick one"
         : lesson?.page.hints.isEmpty == true ? "has no hint on this page" : nil
     case .replay: reasonAgainstReplay
-    case .view(.scale): isSpaceTimeSeen ? nil : "needs the space-time diagram: press t"
+    case .view(.panel(.scale)): context.showsSpaceTime ? nil : "needs the space-time diagram: press t"
     case .view(.undo): session.branches.canUndo || putAway != nil ? nil : "has nothing to undo"
     case .view(.redo): session.branches.canRedo ? nil : "has nothing to redo"
     default: nil
     }
+  }
+
+  private func unmetRequirement(of key: Key, in panel: PanelID) -> String? {
+    guard let requirement = panel.info?.keys.first(where: { $0.key == key })?.requirement else { return nil }
+    return workspace.preview(.key(key), to: panel, in: context) == nil ? requirement : nil
   }
 
   /// Whether an action changes the run without a command for the world.
@@ -114,14 +121,14 @@ extension Play {
 
   mutating func perform(_ action: Action) -> [Request] {
     if let reason = reason(against: action) { return refuse(action, reason) }
-    if let command = panelCommand(for: action) { return perform(command) }
+    if action == .view(.undo), send(.undo, to: workspace.focus) != nil { return [] }
     switch action {
     case .view(let command): return perform(command)
     case .playOrPause: return perform(isPlaying ? ViewCommand.pause : .play)
     case .faster: return perform(ViewCommand.speed(speed.faster))
     case .slower: return perform(ViewCommand.speed(speed.slower))
     case .digit(let number): press(number)
-    case .move(let move): change(focus) { $0.move(move, in: &$1) }
+    case .move(let move): if send(.move(move), to: workspace.focus) == nil { moveSelection(move) }
     case .nextPanel: cyclePanel(1)
     case .previousPanel: cyclePanel(-1)
     case .nextMessage: return perform(ViewCommand.selectMessage)
@@ -136,23 +143,23 @@ extension Play {
     case .why: return perform(ViewCommand.why)
     case .find: overlay = .prompt(Prompt("find "))
     case .explain(let word): explain(word)
-    case .enter(let panel): return goToWhy() ? [] : change(panel) { $0.enter(in: &$1) } ?? []
-    case .page(let sign): change(focus) { $0.page(sign, wholly: false, in: &$1) }
-    case .edge(let sign): change(focus) { $0.page(sign, wholly: true, in: &$1) }
+    case .panelKey(let panel, let key):
+      if key == .enter, goToWhy() { return [] }
+      send(.key(key), to: panel)
     case .allEvents:
-      isZoomed = !(isZoomed && focus == .events)
-      focus = isZoomed ? .events : home
+      workspace.isZoomed = !(workspace.isZoomed && workspace.focus == .events)
+      workspace.focus = workspace.isZoomed ? .events : context.home
     case .fog:
       guard let id = selectedNode else { return [] }
-      return perform(ViewCommand.fog(fog == id ? nil : roster.name(id)))
+      return perform(ViewCommand.fog(viewpoint == id ? nil : roster.name(id)))
     case .confirm:
       if goToWhy() { return [] }
-      if world.isManual, focus != .lesson, case .message = selection { return deliverSelected() }
+      if world.isManual, workspace.focus != .lesson, case .message = selection { return deliverSelected() }
       if let command = testCommand { return perform(command) }
       return perform(beginsRun ? ViewCommand.play : .next)
     case .back: return perform(ViewCommand.previous)
     case .spaceTime: return perform(spaceTimeSwitch)
-    case .nextView: return perform(ViewCommand.view(nextView))
+    case .nextView: return perform(ViewCommand.view(workspace.nextView(in: context)))
     case .prompt: overlay = .prompt(Prompt())
     case .copy: return perform(ViewCommand.copy)
     case .toggleMouse: return [.toggleMouse]
@@ -165,7 +172,7 @@ extension Play {
     case .leaveAtOnce: return [.quit]
     default: if let line = line(for: action) { return run(line: line) }
     }
-    followPanels()
+    refreshPanels()
     return []
   }
 
@@ -216,11 +223,7 @@ extension Play {
   // MARK: Selecting
 
   private mutating func press(_ number: Int) {
-    if change(focus, { $0.press(number: number, in: &$1) }) == true { return }
-    if let command = panels[focus]?.command(of: number) {
-      _ = perform(command)
-      return
-    }
+    if send(.digit(number), to: workspace.focus) != nil { return }
     if lesson?.isQuestionOpen == true { return answer(with: number) }
     guard let number = self.number(with: number), number <= roster.count else {
       typedNumber = nil
@@ -229,7 +232,7 @@ extension Play {
     }
     _ = perform(ViewCommand.select(roster.name(NodeID(number - 1))))
     typedNumber = number
-    focus = home
+    workspace.focus = context.home
   }
   /// The number that a digit makes with those pressed right before it, if there are so many nodes and
   /// clients: 1 selects the first one, and 2 after it the twelfth. Nil for a 0 that belongs to no number.
@@ -239,7 +242,7 @@ extension Play {
   }
   /// Whichever panel has the keys: a question that is open is answered before nodes are selected.
   private mutating func answer(with number: Int) {
-    focus = .lesson
+    workspace.focus = .lesson
     lesson?.pick(number)
     status =
       lesson?.picked == number
@@ -262,13 +265,13 @@ extension Play {
   }
 
   /// Selects the next message, or the next node.
-  mutating func moveSelection(_ move: Action.Move) {
+  mutating func moveSelection(_ move: Move) {
     if case .message = selection { return selectMessage(by: move.step) }
     _ = perform(ViewCommand.select(roster.name(node(after: selectedNode, move))))
   }
   /// The next node or client; among many, up and down lead to the nearest one above or below.
-  func node(after id: NodeID?, _ move: Action.Move) -> NodeID {
-    if move.isUpright, let id, let room = layout[.diagram]?.inset(by: 1) {
+  func node(after id: NodeID?, _ move: Move) -> NodeID {
+    if move.isVertical, let id, let room = layout[.diagram]?.inset(by: 1) {
       let members = Members(world)
       let arrangement = Arrangement(members, in: DiagramCache.room(inside: room))
       if arrangement.isCrowd {
@@ -294,7 +297,7 @@ extension Play {
   /// Says what the selected link is like, and what can be done to it.
   mutating func tellSelectedLink() {
     guard let link = selectedLink else { return }
-    if fog != nil {
+    if viewpoint != nil {
       status = "\(name(of: link)) is hidden, because nodes can't see links. Press V to exit."
       return
     }
@@ -316,12 +319,12 @@ extension Play {
       overlay = nil
     } else if painting != nil {
       endPainting()
-    } else if closeComparison() || change(focus, { $0.close(in: &$1) }) == true {
+    } else if closeComparison() || closeInPanel() {
       return true
-    } else if fog != nil {
+    } else if viewpoint != nil {
       setFogOff()
-    } else if isZoomed {
-      isZoomed = false
+    } else if workspace.isZoomed {
+      workspace.isZoomed = false
     } else if lesson?.isQuestionOpen == true, lesson?.picked != nil {
       lesson?.unpick()
       status = "Selection cleared."
@@ -332,16 +335,16 @@ extension Play {
   }
   /// Gives the keys back to the picture, which then has its place again.
   private mutating func returnToPicture() {
-    guard focus != home else {
+    guard workspace.focus != context.home else {
       status = "Nothing to close. Press q to quit."
       return
     }
-    focus = home
+    workspace.focus = context.home
     let missing = lesson?.missing.map { " Question pending: \($0.key) \($0.label)." } ?? ""
     status = "Focus is back on the diagram." + missing
   }
   private mutating func setFogOff() {
-    fog = nil
+    viewpoint = nil
     status = "Showing everything again."
   }
 }

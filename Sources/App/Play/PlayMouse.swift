@@ -1,8 +1,7 @@
-import Drawing
+import Views
 import Engine
 import Sessions
 import TUI
-import Wording
 
 extension Play {
   /// Handles the mouse: a click selects what it is on, the wheel and a drag move in time on the tape and
@@ -15,10 +14,11 @@ extension Play {
     if mouse.what == .press { forgetWhy(for: nil) }
     let layout = layout
     let panel = layout.inOrder.first { $0.1.contains(mouse.point) }
-    if let (holder, rect) = layout.inOrder.first(where: { panels[$0.0]?.holdsMouse == true }) {
-      if mouse.what == .release { panels[holder]?.holdsMouse = false }
+    if let dragged = workspace.draggedPanel, layout[dragged] != nil {
+      if mouse.what == .release { workspace.draggedPanel = nil }
       if mouse.what == .drag {
-        return change(holder) { $0.press(Click(point: mouse.point), in: rect, in: &$1) } ?? []
+        send(.click(Click(at: mouse.point)), to: dragged)
+        return []
       }
     }
     if overlay != nil { return updateOverlay(mouse, in: layout) }
@@ -27,24 +27,22 @@ extension Play {
     if comparing != nil, mouse.what == .press || mouse.what == .drag, panel != .footer { return [] }
     switch mouse.what {
     case .press:
-      return press(panel, in: rect, Click(point: mouse.point, target: target, loss: loss))
+      if panel == .footer { return press(footerBar.key(at: mouse.point, in: rect)) }
+      click(Click(at: mouse.point, target: target, loss: loss), on: panel)
+      return []
     case .wheelUp, .wheelDown: return turnWheel(mouse.what == .wheelDown ? 1 : -1, on: panel)
     case .drag, .release: return []
     }
   }
 
-  private mutating func press(_ panel: PanelID, in rect: Rect, _ click: Click) -> [Request] {
-    switch panel {
-    case .footer: return press(footerBar.key(at: click.point, in: rect))
-    case .title, .status: return []
-    default: break
-    }
-    var click = click
-    if panel != .timeline, focus != panel, panelsInOrder.contains(panel) {
-      focus = panel
-      click.givesKeys = true
-    }
-    return change(panel) { $0.press(click, in: rect, in: &$1) } ?? []
+  private mutating func click(_ click: Click, on panel: PanelID) {
+    guard let info = panel.info else { return }
+    let isDraggable = info.traits.contains(.draggable)
+    let gainsFocus =
+      !isDraggable && workspace.focus != panel && workspace.tabOrder(in: context).contains(panel)
+    if isDraggable { workspace.draggedPanel = panel }
+    if gainsFocus { workspace.focus = panel }
+    if send(.click(click), to: panel) == nil, gainsFocus { announceFocus() }
   }
 
   private mutating func press(_ key: Key?) -> [Request] {
@@ -52,50 +50,28 @@ extension Play {
     return update(key)
   }
 
-  mutating func select(_ target: Selection) -> [Request] {
+  mutating func select(_ target: Selection) {
     switch target {
-    case .node(let id): return perform(ViewCommand.select(roster.name(id)))
-    case .link(let link):
-      return perform(ViewCommand.select("\(roster.name(link.from))>\(roster.name(link.to))"))
-    case .message(let name):
+    case .node(let id): _ = perform(ViewCommand.select(roster.name(id)))
+    case .link(let link): _ = perform(ViewCommand.select(name(of: link)))
+    case .message:
       isPlaying = false
-      selection = .message(name)
+      selection = target
       tellSelectedMessage()
-      return []
     }
-  }
-
-  /// Says what became of a message that was lost: Enter goes there, and `y` asks why. False: it is long ago.
-  mutating func tell(_ loss: Loss) -> Bool {
-    let found = world.losses(since: loss.time, among: 2_000).first { index in
-      world.traceEvent(index).message == loss.message
-    }
-    guard let found else { return false }
-    isPlaying = false
-    selection = .link(Direction(loss.message.from, loss.message.to))
-    let line = world.traceLine(found)
-    inquiry = Inquiry(answer: WhyAnswer(sentence: "", place: .record(found)), record: found)
-    say("\(clock(line.time)) s, \(line.sentence) Press y for the cause.", hint: StatusHint.goesThere)
-    return true
-  }
-
-  mutating func scrub(to column: Int, in rect: Rect) -> [Request] {
-    let time = TimelinePanel.pane(self, Theme(), in: rect, isFocused: false).time(at: column, in: rect)
-    // The tape ends at the live edge: the mouse never makes more of the run.
-    return perform(ViewCommand.seek(.instant(min(time, session.end) - .zero)))
   }
 
   /// Moves by one where the wheel is turned: in time, unless the panel has more than it can show.
   private mutating func turnWheel(_ step: Int, on panel: PanelID) -> [Request] {
-    if change(panel, { $0.turnWheel(step, in: $1) }) == true { return [] }
-    guard Panels.type(of: panel)?.isList != false else {
+    if send(.scroll(step), to: panel) != nil { return [] }
+    guard panel.info?.traits.contains(.scrollable) != false else {
       return perform(step > 0 ? ViewCommand.step : .stepBack)
     }
-    focus = panelsInOrder.contains(panel) ? panel : focus
+    workspace.focus = workspace.tabOrder(in: context).contains(panel) ? panel : workspace.focus
     return perform(.move(step > 0 ? .down : .up))
   }
 
-  private mutating func updateOverlay(_ mouse: Mouse, in layout: Layout) -> [Request] {
+  private mutating func updateOverlay(_ mouse: Mouse, in layout: ScreenLayout) -> [Request] {
     switch (mouse.what, overlay) {
     case (.wheelUp, .choice), (.wheelUp, .help): return update(.up)
     case (.wheelDown, .choice), (.wheelDown, .help): return update(.down)

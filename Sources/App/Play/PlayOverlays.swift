@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Lessons
 import Sessions
@@ -11,12 +12,12 @@ extension Play {
     var painting = PartitionPainting(sides: [:])
     for id in roster.ids { painting.sides[id] = 0 }
     // The sides are painted on the cluster.
-    if picture != .spaceTime || !holdsBoth {
-      painting.coveredPicture = picture == .diagram ? nil : picture
-      picture = .diagram
+    if workspace.stage != .spaceTime || !context.fitsBothDiagrams {
+      painting.coveredStage = workspace.stage == .diagram ? nil : workspace.stage
+      workspace.stage = .diagram
     }
     self.painting = painting
-    focus = .diagram
+    workspace.focus = .diagram
     status = paintingHint
   }
 
@@ -28,9 +29,9 @@ extension Play {
   /// Shows again what the cluster has covered.
   mutating func endPainting() {
     defer { painting = nil }
-    guard let covered = painting?.coveredPicture else { return }
-    picture = covered
-    focus = home
+    guard let covered = painting?.coveredStage else { return }
+    workspace.stage = covered
+    workspace.focus = context.home
   }
 
   mutating func paint(_ key: Key) -> [Request] {
@@ -49,7 +50,7 @@ extension Play {
       selection = .node(NodeID(number - 1))
       flip(NodeID(number - 1))
     case .left, .up, .right, .down, .tab, .backTab:
-      let move: Action.Move =
+      let move: Move =
         switch key {
         case .up: .up
         case .down: .down

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Sessions
+import Views
 
 /// What a page of a lesson asks for, in the status line, and where its run ends.
 extension Play {
@@ -13,7 +14,7 @@ extension Play {
       if isDone { return "Press Enter to continue, or Backspace to go back." }
       return isPrediction ? "Make a prediction: press a number, then Enter." : "Press a number, then Enter."
     case .run:
-      let picture = [.diagram: "cluster", .chart: "charts", .logs: "logs"][home] ?? "diagram"
+      let picture = [.diagram: "cluster", .chart: "charts", .logs: "logs"][context.home] ?? "diagram"
       return isDone
         ? "You've seen this run. Press Enter to continue, < to rewind, or 0 to replay."
         : "Press Space to play, and watch the \(picture)."
@@ -39,8 +40,10 @@ extension Play {
     }
   }
   private var yourTurn: String {
-    if let own = Panels.type(of: workplace)?.invitation(in: self) { return own }
-    return switch home {
+    if let own = workspace.status(of: workspace.actionPanel(in: context), in: context).invitation {
+      return own
+    }
+    return switch context.home {
     case .spaceTime: "Your turn. Select an event with the arrows, then use the keys below."
     case .history: "Your turn. Select an operation with up and down, then use the keys below."
     default: "Your turn. Use the keys below to control the cluster."

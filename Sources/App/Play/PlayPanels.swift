@@ -2,112 +2,135 @@ import Engine
 import Lessons
 import Sessions
 import TUI
-import Wording
+import Views
 
-/// Which panels there are to see, which of them has the cluster's place, and which has the keys.
+/// Connects the run to its panels, which read a context and return intents.
 extension Play {
-  // MARK: The picture in the cluster's place
-
-  /// Where the keys go after something was selected: the picture of the run that is shown.
-  @inline(__always) var home: PanelID { focus == .spaceTime && isSpaceTimeSeen ? .spaceTime : picture }
-  /// Where the keys are while the learner acts.
-  var workplace: PanelID { named.first { Panels.type(of: $0)?.invitation(in: self) != nil } ?? home }
-  /// Whether space-time is on the screen: asked for, or by itself where it has room beside the cluster. A
-  /// lesson names what it wants to be seen.
-  var isSpaceTimeSeen: Bool {
-    picture == .spaceTime || lesson == nil && !isSpaceTimePutAway && picture == .diagram && holdsBoth
-  }
-  /// Whether the cluster and the diagram have room for both on this screen.
-  var holdsBoth: Bool { Layout.holdsBoth(size, hasLesson: lesson != nil) }
-
-  mutating func show(_ view: ViewCommand.View) {
-    let keepsFocus = focus == .lesson && lesson?.isQuestionOpen == true
-    let isPutAway = view == .cluster && isSpaceTimeSeen && holdsBoth
-    setPicture(view.panel)
-    isSpaceTimePutAway = isPutAway
-    if !keepsFocus { focus = home }
-    change(view.panel) { $0.show(view.argument, in: &$1) }
-  }
-  mutating func setPicture(_ panel: PanelID) {
-    picture = panel
-    isSpaceTimePutAway = false
-    painting?.coveredPicture = nil
-  }
-  /// What the lesson wants in the cluster's place on a screen of that size.
-  func namedPicture(on size: Size) -> PanelID {
-    // Who judges the answers needs them large.
-    if lesson?.layout.judge == .learner, named.contains(.history) { return .history }
-    let isFree = lesson?.layout.showsCluster == false
-    let panel = named.first { panel in
-      guard let type = Panels.type(of: panel) else { return false }
-      return type.isPicture(on: size) || isFree && type.viewName != nil
-    }
-    return panel ?? .diagram
-  }
-  /// The screen has another size: what the lesson wants may have room beside the cluster now, or no longer.
-  mutating func followSize(from old: Size) {
-    let before = namedPicture(on: old)
-    let after = namedPicture(on: size)
-    if before != after, picture == before {
-      if focus == before { focus = after }
-      setPicture(after)
-    }
-    followPanels()
+  /// What the panels may read. Don't keep it in a variable across a change to the session.
+  var context: ViewContext {
+    var context = ViewContext(
+      session: session, lesson: lesson, workspace: workspace, size: size, progress: progress)
+    context.selection = selection
+    context.viewpoint = viewpoint
+    context.isPlaying = isPlaying
+    context.isReplay = isReplay
+    context.isBeforeRun = isBeforeRun
+    context.isAtPlayEnd = isAtPlayEnd
+    context.searchText = searchText
+    context.status = overlay == nil ? statusLine : nil
+    context.partitionSides = painting?.sides
+    context.nextLessonTitle = following?.title
+    context.authoringProblems = authoring?.problems
+    return context
   }
 
-  /// What the key of space-time asks for.
-  var spaceTimeSwitch: ViewCommand { .view(home == .spaceTime ? .cluster : .spaceTime) }
-  var nextView: ViewCommand.View {
-    var views: [ViewCommand.View] = [.cluster, .spaceTime, .turned, .charts, .runs]
-    let hasLogs = !NodeLogs.tables(of: world.schema).isEmpty || NodeLogs(world, seenBy: nil).count > 0
-    if hasLogs { views.append(ViewCommand.View(panel: .tape)) }
-    if !GanttPanel.tables(of: world.schema).isEmpty { views.append(ViewCommand.View(panel: .gantt)) }
-    views.append(ViewCommand.View(panel: .barChart))
-    let shown = ViewCommand.View(panel: picture, argument: panels[picture]?.viewArgument ?? "")
-    // What the lesson has in the cluster's place comes right after the cluster.
-    let named = namedPicture(on: size)
-    if !views.contains(where: { $0.panel == named }) { views.insert(ViewCommand.View(panel: named), at: 1) }
-    return views.cycle(from: shown, by: 1) ?? .cluster
+  var layout: ScreenLayout { workspace.layout(in: context) }
+
+  /// Plain mode has no screen, and narrates every event, so its summaries are brief.
+  var playhead: PlayheadSummary { PlayheadSummary(context, isBrief: size == Size(0, 0)) }
+
+  mutating func refreshPanels() { workspace.refresh(in: context) }
+
+  /// Sends an event to a panel and applies its intents. Returns them, or nil if the event wasn't handled.
+  @discardableResult
+  mutating func send(_ event: PanelEvent, to panel: PanelID) -> [Intent]? {
+    let intents = workspace.send(event, to: panel, in: context)
+    for intent in intents ?? [] { apply(intent) }
+    refreshPanels()
+    return intents
   }
 
-  // MARK: What there is to see
-
-  /// The panels that the lesson wants to be seen, besides the cluster.
-  var named: [PanelID] {
-    (lesson?.layout.panels ?? []).compactMap(PanelID.init(named:)).reduce(into: []) { all, panel in
-      if panel != .diagram, !all.contains(panel) { all.append(panel) }
-    }
-  }
-  /// What the lesson wants to see in a panel, as it stands behind the panel's name for `view`.
-  func subject(of panel: PanelID) -> String? { lesson?.layout.subjects[panel.rawValue] }
-  /// The panels that may have a place on the screen.
-  var openPanels: Set<PanelID> { Set(Panels.types.filter { $0.isOpen(in: self) }.map { $0.id }) }
-  /// The panels that Tab goes through. What the lesson names comes before what is always there.
-  var panelsInOrder: [PanelID] {
-    let reachable = Panels.types.filter { $0.isReachable(in: self) }
-    let first = reachable.filter { $0.comesFirst || $0.id == picture }.map { $0.id }
-    let all = reachable.map { $0.id }
-    return (first + named.filter(all.contains) + all).reduce(into: []) { order, panel in
-      if !order.contains(panel) { order.append(panel) }
+  mutating func apply(_ intent: Intent) {
+    switch intent {
+    case .status(let line): statusLine = line
+    case .focus(let panel): workspace.focus = panel
+    case .closeView:
+      show(.cluster)
+      workspace.isSpaceTimeDismissed = false
+    case .prompt(let text): overlay = .prompt(Prompt(text))
+    case .run(let command): _ = perform(ViewCommand.panel(command))
+    case .select(let target): select(target)
+    case .highlight(let target): selection = target
+    case .explain(let explanation):
+      inquiry.origin = explanation.origin
+      say(explanation.sentence, hint: explanation.origin == nil ? nil : StatusHint.goesThere)
+    case .inquire(let index): inquiry = Inquiry(origin: .event(index), event: index)
+    case .pause: isPlaying = false
+    case .step(let isForward): _ = perform(isForward ? ViewCommand.step : .stepBack)
+    case .seek(let time): _ = perform(ViewCommand.seek(.instant(time - .zero)))
+    case .jump(let index):
+      jump(to: .event(index))
+      say(playhead.lastEvent, hint: StatusHint.goesBack)
+    case .switchBranch(let isNext): switchBranch(toNext: isNext)
+    case .compare(let left, let right): _ = perform(ViewCommand.compare(left, right))
+    case .set(let parameter, let value, let confirmation):
+      submit(.set(parameter: parameter, to: value))
+      if world.global(parameter) == value { say(confirmation) }
+    case .deliver(let messages): deliver(messages)
+    case .switchSide(let node): paint(at: node)
+    case .note(let claim): note(claim)
+    case .pick(let option): lesson?.pick(option)
+    case .rate(let confidence): lesson?.rate(confidence)
     }
   }
 
-  /// What Tab leads to on its way to a panel that the lesson names and that has no room; nil where there is
-  /// none, or where it is far.
-  var wayToHiddenPanel: String? {
-    guard let lesson, comparing == nil, !named.isEmpty else { return nil }
-    let cycle = panelsInOrder
-    let layout = layout
-    let start = cycle.firstIndex(of: focus) ?? 0
-    let ahead = (1...2).compactMap { cycle.indices.cycle(from: start, by: $0) }.map { cycle[$0] }
-    guard let end = ahead.firstIndex(where: { named.contains($0) && layout[$0] == nil }) else { return nil }
-    let names = ahead[...end].map { panel in
-      lesson.layout.panels.first { PanelID(named: $0) == panel && panel != .diagram } ?? panel.rawValue
-    }
-    return names.joined(separator: ", ")
+  /// Hands a command to its panel. Returns false if it should have made a claim about the run but didn't.
+  mutating func send(_ command: PanelCommand) -> Bool {
+    guard let panel = command.panel, let intents = send(.command(command), to: panel) else { return false }
+    guard Claim.verbs.contains(command.verb.name) else { return true }
+    return intents.contains { if case .note = $0 { true } else { false } }
   }
 
-  // MARK: The focus
+  /// Returns the command that one of a panel's keys would run right now, if it runs one.
+  func command(for key: Key, in panel: PanelID) -> ViewCommand? {
+    switch workspace.preview(.key(key), to: panel, in: context)?.first {
+    case .run(let command): .panel(command)
+    case .seek(let time): .seek(.instant(time - .zero))
+    default: nil
+    }
+  }
+
+  // MARK: The stage
+
+  mutating func show(_ view: StagedView) {
+    workspace.show(view, in: context)
+    painting?.coveredStage = nil
+    if send(.show(argument: view.argument), to: view.panel) == nil {
+      status = "\(workspace.title(of: view.panel, in: context))."
+    }
+  }
+
+  /// Puts the panel that the lesson asks for on the stage.
+  mutating func restoreLessonStage() {
+    workspace.stage = workspace.lessonStage(for: size, in: context)
+    workspace.isSpaceTimeDismissed = false
+    painting?.coveredStage = nil
+  }
+
+  /// Moves the lesson's panel on or off the stage, depending on whether it now fits next to the cluster.
+  mutating func resize(from oldSize: Size) {
+    let old = workspace.lessonStage(for: oldSize, in: context)
+    if workspace.stage == old, workspace.lessonStage(for: size, in: context) != old {
+      restoreLessonStage()
+      if workspace.focus == old { workspace.focus = workspace.stage }
+    }
+    refreshPanels()
+  }
+
+  /// Lets the focused panel handle Esc, or takes it off the stage. Returns false if nothing was closed.
+  mutating func closeInPanel() -> Bool {
+    let panel = workspace.focus
+    if send(.close, to: panel) != nil { return true }
+    guard panel == workspace.stage, panel != .diagram, !workspace.status(of: panel, in: context).isPinned
+    else { return false }
+    apply(.closeView)
+    return true
+  }
+
+  /// The command that toggles the space-time diagram.
+  var spaceTimeSwitch: ViewCommand { .view(context.home == .spaceTime ? .cluster : .spaceTime) }
+
+  // MARK: Focus
 
   mutating func cyclePanel(_ step: Int) {
     if let state = comparing {
@@ -116,29 +139,34 @@ extension Play {
       status = "The run \(name) is highlighted."
       return
     }
-    let cycle = panelsInOrder
-    let current = cycle.firstIndex(of: focus) ?? 0
-    if let next = cycle.indices.cycle(from: current, by: step) { focus = cycle[next] }
-    followPanels()
-    tellFocus()
+    let order = workspace.tabOrder(in: context)
+    let current = order.firstIndex(of: workspace.focus) ?? 0
+    if let next = order.indices.cycle(from: current, by: step) { workspace.focus = order[next] }
+    refreshPanels()
+    announceFocus()
   }
-  /// Says which panel has the keys.
-  mutating func tellFocus() {
-    let title = Panels.type(of: focus)?.title(in: self) ?? ""
-    status = "\(title) has focus. Use the arrows to move, Z to zoom."
-    if focus != .lesson, let missing = lesson?.missing {
+
+  mutating func announceFocus() {
+    status =
+      "\(workspace.title(of: workspace.focus, in: context)) has focus. Use the arrows to move, Z to zoom."
+    if workspace.focus != .lesson, let missing = lesson?.missing {
       status += " Question pending: \(missing.key) \(missing.label)."
     }
   }
+
   mutating func focus(on name: String) {
-    let known = panelsInOrder
+    let known = workspace.tabOrder(in: context)
     guard let panel = PanelID(named: name), known.contains(panel) else {
       status = unknownName("No panel", name, among: known.map(\.rawValue))
       return
     }
-    focus = panel
+    workspace.focus = panel
   }
 
-  /// Whether Enter would have nothing to do in the panel that has the keys, and goes on in the lesson.
-  var isEnterOfLesson: Bool { lesson != nil && panels[focus]?.hasChoice(in: self) == false }
+  /// Whether Enter advances the lesson, because the focused panel has no use for it.
+  var isEnterOfLesson: Bool {
+    lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
+  }
 }
+
+extension TaskProgress: ProgressReporting {}

@@ -10,9 +10,10 @@ extension Play {
   func wholeRecording() -> [String] {
     var session = session
     for said in lesson?.evidence.claims ?? [] { session.note(said.claim) }
-    if let seen = fog ?? (lesson?.evidence.verbs.contains("node_view") == true ? roster.ids.first : nil) {
+    if let seen = viewpoint ?? (lesson?.evidence.verbs.contains("node_view") == true ? roster.ids.first : nil)
+    {
       session.note(fog: seen)
-      if fog == nil { session.note(fog: nil) }
+      if viewpoint == nil { session.note(fog: nil) }
     }
     return RecordingText.lines(of: session, in: lesson?.place) + session.takeLines()
   }

@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Lessons
 import Sessions
@@ -9,20 +9,21 @@ extension Play {
   /// Draws the run and what lies over it.
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache = DiagramCache()) {
     cache.begin(session.generation)
-    let layout = layout(canvas.size)
+    let context = context
+    let layout = workspace.layout(for: canvas.size, in: context)
     let screen = Rect(canvas.size)
     if let complaint = layout.complaint {
       canvas.write(complaint, at: Point(0, 0))
       return
     }
-    let frame = PanelFrame(scene: seenScene, theme: theme, cache: cache)
+    let frame = PanelFrame(scene: context.scene, theme: theme, cache: cache)
     if let pane = comparePane(theme), let title = layout[.title], let status = layout[.status] {
       pane.draw(
         on: &canvas,
         in: Rect(x: 0, y: title.maxY, width: canvas.size.width, height: status.y - title.maxY))
     }
     for (panel, rect) in layout.inOrder where comparing == nil || PanelID.bars.contains(panel) {
-      draw(panel, frame, on: &canvas, in: rect)
+      draw(panel, on: &canvas, in: rect, context, frame)
     }
     if let overlay, let status = layout[.status] {
       draw(overlay, on: &canvas, in: screen, status: status, theme: theme)
@@ -31,57 +32,24 @@ extension Play {
 
   /// Draws the cluster, and space-time where it stands with it, again on a frame that this has drawn before.
   func drawCluster(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
-    let layout = layout(canvas.size)
+    let context = context
+    let layout = workspace.layout(for: canvas.size, in: context)
     guard layout[.diagram] != nil else { return }
     cache.begin(session.generation)
-    let frame = PanelFrame(scene: seenScene, theme: theme, cache: cache)
+    let frame = PanelFrame(scene: context.scene, theme: theme, cache: cache)
     for panel in [PanelID.diagram, .spaceTime] {
-      if let rect = layout[panel] { draw(panel, frame, on: &canvas, in: rect) }
+      if let rect = layout[panel] { draw(panel, on: &canvas, in: rect, context, frame) }
     }
   }
 
-  /// Where the panels are on the screen as it is now.
-  var layout: Layout { layout(size) }
-  private func layout(_ size: Size) -> Layout {
-    let pane = lessonPane(Theme())
-    var isText = false
-    var isGoal = false
-    switch lesson?.page.task {
-    case .question: isText = true
-    case .read: isText = lesson?.isFinished == false
-    case .goal: isGoal = lesson?.stage == .open
-    default: break
-    }
-    return Layout(
-      size, open: openPanels, focus: focus, zoomed: isZoomed,
-      lessonRows: { pane?.leastHeight(width: $0) ?? 5 },
-      lessonMayWiden: isText && authoring == nil,
-      lessonMayFill: (isText || isGoal) && authoring == nil,
-      picture: picture == .spaceTime ? .diagram : picture, named: named, wishes: wishes,
-      statusRows: overlay == nil ? StatusBar(statusLine, theme: Theme()).wantedRows(width: size.width) : 1,
-      tapeRows: tapeRows,
-      cards: { Arrangement(Members(world), in: $0.inset(by: 1)).size }
-    )
-  }
-  /// The room that panels would like which the lesson names.
-  private var wishes: [PanelID: PanelWish] {
-    named.reduce(into: [:]) { wishes, panel in wishes[panel] = panels[panel]?.wish }
-  }
-  /// A row for what was not as usual besides that of the epochs, and one for each other branch.
-  private var tapeRows: Int {
-    (world.schema.description.epoch == nil ? 4 : 5) + min(3, session.branches.count - 1)
-  }
-
-  func draw(_ panel: PanelID, _ frame: PanelFrame, on canvas: inout Canvas, in rect: Rect) {
+  func draw(
+    _ panel: PanelID, on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame
+  ) {
     switch panel {
     case .title: titleBar(frame.scene, frame.theme).draw(on: &canvas, in: rect)
     case .status: StatusBar(shownStatus, theme: frame.theme).draw(on: &canvas, in: rect)
     case .footer: footerBar(frame.theme).draw(on: &canvas, in: rect)
-    default: panels[panel]?.draw(on: &canvas, in: rect, self, frame)
-    }
-    // What is searched for is marked in the panel that has the keys.
-    if !needle.isEmpty, panel == focus, Panels.type(of: panel)?.isSearchable == true {
-      canvas.mark(needle, in: rect.inset(by: 1))
+    default: workspace.draw(panel, on: &canvas, in: rect, context, frame)
     }
   }
 
@@ -93,8 +61,9 @@ extension Play {
     let subject = lesson.map { "\($0.lesson.header.title)" } ?? world.schema.description.title
     let crumb = lesson.map(\.step.title) ?? (isReplay ? replayCrumb : "free play")
     return TitleBar(
-      crumbs: [subject, crumb], isPlaying: isPlaying, now: comparing?.runs.now ?? localNow,
-      speed: speed.text + (isPlaying && comparing == nil && fog == nil && quietUntil != nil ? " >>" : ""),
+      crumbs: [subject, crumb], isPlaying: isPlaying, now: comparing?.runs.now ?? context.now,
+      speed: speed.text
+        + (isPlaying && comparing == nil && viewpoint == nil && quietUntil != nil ? " >>" : ""),
       facts: facts, theme: theme)
   }
 
@@ -106,7 +75,7 @@ extension Play {
   /// `primary n2`, `epoch 2`: who leads now, where the system has epochs; in fog nobody knows.
   private func leaders(in scene: Scene) -> [String] {
     let card = world.schema.description
-    guard fog == nil, let name = card.epoch, let epoch = world.epoch else { return [] }
+    guard viewpoint == nil, let name = card.epoch, let epoch = world.epoch else { return [] }
     guard let role = card.leader else { return ["\(name) \(epoch)"] }
     let leading = scene.nodes.filter { $0.condition != .down && $0.inspection?["role"] == .text(role) }
     let names = leading.map(\.name).joined(separator: ", ")
@@ -137,13 +106,15 @@ extension Play {
     if painting != nil {
       return [(numbers, "other side"), ("space", "selected"), ("enter", "partition"), ("esc", "cancel")]
     }
-    if let own = panels[focus]?.footer(in: self) { return own }
-    let hidden = wayToHiddenPanel
-    let hasOwnEnter = CommandTable.row(for: .enter(focus)) != nil
+    if let own = workspace.status(of: workspace.focus, in: context).footer { return own }
+    let hidden = comparing == nil ? workspace.pathToOffscreenPanel(in: context) : nil
+    let hasOwnEnter = CommandTable.row(for: .panelKey(workspace.focus, .enter)) != nil
     return wanted(hidden).compactMap { action in
       guard let row = CommandTable.row(for: action), let label = row.label else { return nil }
-      if let panel = row.panel, panel != focus { return nil }
-      if hasOwnEnter, action == (isEnterOfLesson ? .enter(focus) : .confirm) { return nil }
+      if let panel = row.panel, panel != workspace.focus { return nil }
+      if hasOwnEnter, action == (isEnterOfLesson ? .panelKey(workspace.focus, .enter) : .confirm) {
+        return nil
+      }
       if lesson == nil, action == .view(.hint) || action == .confirm { return nil }
       if reason(against: action) != nil, action != .confirm { return nil }
       if let missing = lesson?.missing {
@@ -161,11 +132,12 @@ extension Play {
   private var numbers: String { roster.count > 9 ? "1-\(roster.count)" : "1-9" }
   /// What the footer would offer, the most wanted first.
   private func wanted(_ hidden: String?) -> [Action] {
-    let own = Panels.type(of: focus)
-    let keys = own?.keys.filter { $0.label != nil }.map(\.action) ?? []
-    let (first, later): ([Action], [Action]) = own?.keysComeFirst == false ? ([], keys) : (keys, [])
+    let own = workspace.focus.info
+    let keys = own?.keys.filter { $0.label != nil }.map { Action.panelKey(workspace.focus, $0.key) } ?? []
+    let (first, later): ([Action], [Action]) =
+      own?.traits.contains(.secondaryKeys) == true ? ([], keys) : (keys, [])
     var wanted: [Action] =
-      lesson?.isQuestionOpen == true && focus == .lesson
+      lesson?.isQuestionOpen == true && workspace.focus == .lesson
       ? [
         lesson?.missing == nil ? .confirm : .digit(1), .view(.hint), .back, .nextPanel, .view(.help), .leave,
       ]
@@ -208,35 +180,9 @@ extension Play {
     case .confirm where testCommand != nil: "run test"
     case .confirm: lesson?.isQuestionOpen == true ? "submit" : nil
     // In fog nobody else's state is told.
-    case .crashOrRestart where fog != nil: nil
+    case .crashOrRestart where viewpoint != nil: nil
     case .crashOrRestart, .holdOrRelease: line(for: action)?.split(separator: " ").first.map(String.init)
     default: nil
-    }
-  }
-}
-
-extension Layout {
-  /// The panels in the order in which they are drawn.
-  var inOrder: [(PanelID, Rect)] {
-    PanelID.allCases.compactMap { panel in self[panel].map { (panel, $0) } }
-  }
-}
-
-extension Canvas {
-  /// Draws every occurrence of a text in reverse, upper and lower case alike.
-  mutating func mark(_ needle: String, in rect: Rect) {
-    let wanted = Array(needle.lowercased().unicodeScalars)
-    guard !wanted.isEmpty, wanted.count <= rect.width else { return }
-    for y in rect.y..<rect.maxY {
-      let row = (rect.x..<rect.maxX).map { x in
-        String(Character(self[Point(x, y)].scalar)).lowercased().unicodeScalars.first ?? " "
-      }
-      for start in 0...(row.count - wanted.count) where Array(row[start..<start + wanted.count]) == wanted {
-        for offset in 0..<wanted.count {
-          let point = Point(rect.x + start + offset, y)
-          self[point].style = self[point].style.adding(.reverse)
-        }
-      }
     }
   }
 }

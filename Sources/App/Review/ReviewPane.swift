@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import TUI
 
 /// Draws the review screen: a title, the question, a status line and the keys.

@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Lessons
 import TUI

@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import Engine
 import Lessons
 import Sessions
@@ -152,7 +152,7 @@ package struct App {
     if let notice, case .newFile? = launch.destination { play.status = notice }
     if let speed = settings.speed { play.speed = speed }
     if let stamps = settings.stamps, play.lesson?.layout.stamps == nil {
-      play.hand(.set(.stamps(stamps)))
+      play.send(.stampsChanged(stamps), to: .spaceTime)
     }
     // An author stays with the lesson that's being written.
     if play.authoring == nil, let id = play.lesson?.lesson.header.id {
@@ -291,7 +291,7 @@ package struct App {
   package mutating func work() {
     guard isWorking, let isLongTask = play?.isWorking else { return }
     _ = startPlayJob { play in
-      if isLongTask { play.work() } else { play.followPanels() }
+      if isLongTask { play.work() } else { play.refreshPanels() }
     } then: { app, _, _ in
       if isLongTask {
         app.screen.updatePlay { play in

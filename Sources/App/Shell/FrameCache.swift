@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import TUI
 
 /// Keeps the last frame, so that a playing run only redraws what moves.
@@ -37,7 +37,7 @@ struct FrameCache {
       return nil
     }
     // Other pictures move too, and can't be redrawn on their own.
-    guard play.home == .diagram, play.comparing == nil else { return nil }
+    guard play.context.home == .diagram, play.comparing == nil else { return nil }
     canvas.dirtyRows = .none
     if clusterAge < Self.clusterInterval, diagram.redraw(play.world, on: &canvas) { return canvas }
     clusterAge = .zero

@@ -1,4 +1,4 @@
-import Drawing
+import Views
 import TUI
 
 /// A panel as plain text for the clipboard: what's on the screen, without the border or any overlay.

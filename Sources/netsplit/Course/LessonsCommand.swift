@@ -2,7 +2,7 @@ import Platform
 import App
 import ArgumentParser
 import Console
-import Drawing
+import Views
 import Engine
 import Lessons
 import Sessions

@@ -1,5 +1,5 @@
 import App
-import Drawing
+import Views
 
 /// `netsplit help keys`: the keys of `CommandTable`, and what they are for.
 enum KeysHelp {

@@ -1,6 +1,6 @@
 import App
 import Console
-import Drawing
+import Views
 import TUI
 
 /// `netsplit help terminals`: which terminals work, what they can show, and how to use the program

@@ -1,7 +1,7 @@
 import Platform
 import App
 import Console
-import Drawing
+import Views
 
 /// Runs a lesson or a review on standard input and output, line by line.
 struct Conversation {

@@ -3,7 +3,7 @@ import App
 import ArgumentParser
 import Console
 import Curses
-import Drawing
+import Views
 import Lessons
 import Systems
 import TUI

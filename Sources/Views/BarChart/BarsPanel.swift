@@ -1,0 +1,143 @@
+import Engine
+import TUI
+import Wording
+
+extension PanelID { static let barChart = PanelID("bars") }
+
+/// One numeric column of a table as a bar chart, such as each node's balance.
+struct BarsPanel: Panel {
+  static let info = PanelInfo(
+    id: .barChart, title: "The bar chart", traits: .scrollable,
+    view: ViewInfo(
+      name: "bars", help: "a table column as a bar chart", exampleArgument: "nodes",
+      parseArgument: parseArgument))
+
+  /// The table and column, such as `nodes balance`, or nil for the lesson's choice.
+  private var subject: String?
+  /// The number of rows scrolled off the top.
+  private var offset = 0
+  private(set) var preferredSize: PreferredSize? = PreferredSize(size: Size(36, 8), minimumWidth: 28)
+
+  private typealias Quantity = (table: TableSchema, field: FieldSchema)
+
+  private static func numbers(of table: TableSchema) -> [FieldSchema] {
+    table.fields.dropFirst().filter { $0.name != "index" && $0.type.isNumber }
+  }
+
+  private func quantity(in context: ViewContext) -> Quantity? {
+    let schema = context.world.schema
+    let words = (subject ?? context.lessonArgument(for: Self.id) ?? "").split(separator: " ")
+    let name = words.first.map(String.init) ?? "nodes"
+    guard let table = schema.tables.first(where: { $0.name == name }) else { return nil }
+    // Prefer the system's own fields to the clocks that every node has.
+    let numbers = Self.numbers(of: table)
+    let own = numbers.first(where: schema.nodeFields.contains)
+    let field = numbers.first { words.count > 1 && $0.name == words[1] } ?? own ?? numbers.first
+    return field.map { (table, $0) }
+  }
+
+  mutating func refresh(in context: ViewContext) {
+    guard !context.isPlaying, isOpen(in: context), let table = quantity(in: context)?.table else { return }
+    let count = context.world.rows(of: table.name)?.count ?? 0
+    offset = offset.clamped(toLast: count - 1)
+    preferredSize = PreferredSize(size: Size(36, min(count, 9) + 2), minimumWidth: 28)
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    guard !rect.isEmpty, let (table, field) = quantity(in: context) else { return }
+    let theme = frame.theme
+    let isFocused = self.isFocused(in: context)
+    let room = rect.inset(by: 1)
+    let place = table.fields.firstIndex(of: field) ?? 0
+    let rows = context.world.rows(of: table.name) ?? []
+    let bars = rows.map { (RunGrid.cell($0[0]), $0[place].amount ?? 0, RunGrid.cell($0[place])) }
+    let isWhole = rows.count <= room.height
+    let offset = offset.clamped(toLast: rows.count - room.height)
+    theme.frame(
+      "\(table.name): \(field.name)",
+      right: isWhole ? "" : "\(offset + 1) to \(min(offset + room.height, rows.count)) of \(rows.count)",
+      note: isFocused ? "left right change column" : "", isFocused: isFocused
+    ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+    canvas.clipped(to: room) { canvas in
+      let names = min(room.width / 3, bars.map(\.0.columns).max() ?? 0)
+      let x = room.x + names + 2
+      let most = bars.map(\.1).max() ?? 0
+      let texts = bars.map(\.2.columns).max() ?? 0
+      let longest = max(1, room.maxX - x - texts - 2)
+      let step = rows.count * 2 <= room.height + 1 ? 2 : 1
+      for (row, bar) in bars.dropFirst(offset).enumerated() {
+        let y = room.y + row * step
+        let share = most > 0 ? max(0, bar.1) / most : 0
+        let length = share > 0 ? max(1, Int((share * Double(longest)).rounded())) : 0
+        canvas.write(bar.0.fitted(to: names), at: Point(room.x + 1, y))
+        canvas.write(String(repeating: "█", count: length), at: Point(x, y), style: theme.style(.accent))
+        canvas.write(bar.2, at: Point(x + length + (length > 0 ? 1 : 0), y))
+      }
+      if rows.isEmpty {
+        let words = "No rows yet."
+        canvas.write(words.fitted(to: max(0, room.width - 2)), at: Point(room.x + 1, room.y))
+      }
+    }
+    theme.settle(&canvas, in: rect)
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show(let argument): show(argument, in: context)
+    case .move(let direction): move(direction, in: context)
+    default: nil
+    }
+  }
+
+  private static func parseArgument(_ reader: inout TokenReader) throws(Diagnostic) -> String {
+    reader.offer(.table)
+    if reader.isAtEnd { return "" }
+    let table = try reader.name("a table such as nodes").text
+    return reader.isAtEnd ? table : try table + " " + reader.name("a numeric column").text
+  }
+
+  private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
+    let tables = context.world.schema.tables.filter { !Self.numbers(of: $0).isEmpty }
+    let words = argument.split(separator: " ").map(String.init)
+    if let name = words.first {
+      guard let table = tables.first(where: { $0.name == name }) else {
+        return [.say(unknownName("No table with numbers", name, among: tables.map(\.name)))]
+      }
+      let fields = Self.numbers(of: table).map(\.name)
+      if words.count > 1, !fields.contains(words[1]) {
+        return [.say(unknownName("No column with numbers", words[1], among: fields))]
+      }
+      subject = argument
+      offset = 0
+    }
+    return [
+      .say(quantity(in: context).map { "\($0.field.name): \($0.field.sentence)" } ?? "No numeric data.")
+    ]
+  }
+
+  /// Scrolls vertically, or switches to the neighboring numeric column.
+  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+    guard let (table, field) = quantity(in: context) else { return [] }
+    if move.isVertical {
+      let visibleRows = (context.rect?.height ?? 0) - 2
+      let count = context.world.rows(of: table.name)?.count ?? 0
+      offset = (offset + move.step).clamped(toLast: count - visibleRows)
+      return []
+    }
+    guard let next = Self.numbers(of: table).cycle(from: field, by: move.step) else { return [] }
+    return show("\(table.name) \(next.name)", in: context)
+  }
+}
+
+extension Value {
+  /// The value as a number to plot, or nil if it isn't numeric.
+  var amount: Double? {
+    switch self {
+    case .int(let number): Double(number)
+    case .number(let number): number
+    case .percent(let share): Double(share)
+    case .time(let time): Double(time.inMicroseconds)
+    default: nil
+    }
+  }
+}

@@ -1,0 +1,95 @@
+import Engine
+import Sessions
+import TUI
+import Wording
+
+extension PanelID { package static let chart = PanelID("chart") }
+
+/// Charts of the run over time, with a cursor for reading off values.
+struct ChartsPanel: Panel {
+  static let info = PanelInfo(
+    id: .chart, title: "The charts panel", aliases: ["charts"], traits: [.primary, .scrollable],
+    view: ViewInfo(name: "charts", placement: .stage),
+    keys: [PanelKey(key: .enter, help: "jump to the time under the chart cursor", example: "seek 4s")])
+
+  /// The most events that one refresh reads. A long run loads over several frames.
+  static let eventsPerRefresh = 20_000
+
+  /// The time whose values are shown, or nil for the latest.
+  var cursor: Instant?
+  private(set) var series = RunSeries()
+
+  static func availability(in context: ViewContext) -> Availability {
+    if context.stage == id || ScreenLayout.isHuge(context.size) { return .all }
+    return context.isRequested(id) ? .open : []
+  }
+
+  private func mayBeVisible(in context: ViewContext) -> Bool {
+    isOpen(in: context) || ScreenLayout.mayShowCharts(context.size)
+  }
+
+  /// Returns the cursor, unless the run has been rewound to before it.
+  private func validCursor(in context: ViewContext) -> Instant? {
+    cursor.flatMap { $0 <= context.world.now ? $0 : nil }
+  }
+
+  mutating func refresh(in context: ViewContext) {
+    guard mayBeVisible(in: context) else { return }
+    series.follow(context.world, generation: context.session.generation, mostEvents: Self.eventsPerRefresh)
+  }
+
+  func isLoading(in context: ViewContext) -> Bool {
+    mayBeVisible(in: context) && !series.isComplete(context.world, generation: context.session.generation)
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    pane(in: context, frame.theme, isFocused: isFocused(in: context)).draw(on: &canvas, in: rect)
+  }
+
+  func pane(in context: ViewContext, _ theme: Theme, isFocused: Bool = false) -> ChartsPane {
+    let world = context.world
+    var pane = ChartsPane(
+      series: series, roster: context.roster, own: OwnSeries.all(of: world),
+      hasClients: !world.schema.requests.isEmpty, hasAsked: world.operationCount > 0, now: world.now,
+      marks: context.session.marks.marks.map {
+        TimelinePane.Mark($0.instant, TimelinePanel.sign(of: $0.kind))
+      },
+      cursor: validCursor(in: context), theme: theme, isFocused: isFocused)
+    pane.flying = world.flights.count
+    pane.waiting = world.history.suffix(2_000).count { $0.status == .pending }
+    return pane
+  }
+
+  func status(in context: ViewContext) -> PanelStatus {
+    PanelStatus(handlesEnter: validCursor(in: context) != nil)
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show: return [.say("Charts: left and right move through time, and Enter jumps there.")]
+    case .move(let move): return move.isVertical ? [] : moveCursor(by: move.step, in: context)
+    case .key(.enter):
+      guard let time = validCursor(in: context) else {
+        return [.say("Choose a time with left and right first.")]
+      }
+      cursor = nil
+      return [.seek(time)]
+    case .close where context.stage == Self.id && cursor != nil:
+      cursor = nil
+      return []
+    default: return nil
+    }
+  }
+
+  private mutating func moveCursor(by step: Int, in context: ViewContext) -> [Intent] {
+    let columns = ChartsPane.timeColumns(in: context.rect ?? Rect(context.size))
+    let now = context.world.now
+    let width = ChartColumns(series, room: columns).width
+    let current = min(cursor ?? now, now).microseconds / width
+    let time = Instant(microseconds: max(0, current + Int64(step)) * width)
+    cursor = time <= now ? time : nil
+    guard cursor != nil else { return [.say("Showing the latest values.")] }
+    let end = time + .microseconds(width)
+    return [.say("Values from \(seconds(time - .zero)) to \(seconds(end - .zero)). Enter jumps there.")]
+  }
+}

@@ -1,0 +1,75 @@
+import Lessons
+import TUI
+
+extension PanelID { static let conditions = PanelID("conditions") }
+
+/// The page's conditions and the lesson file's errors, shown in author mode.
+struct ConditionsPanel: Panel {
+  static let info = PanelInfo(
+    id: .conditions, title: "The conditions", traits: [.supportsViewpoint, .primary, .scrollable])
+
+  static func availability(in context: ViewContext) -> Availability {
+    context.authoringProblems == nil ? [] : .all
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    ConditionsPane(
+      conditions: context.lesson?.conditions(in: context.session) ?? [],
+      problems: context.authoringProblems ?? [],
+      theme: frame.theme, isFocused: isFocused(in: context)
+    ).draw(on: &canvas, in: rect)
+  }
+}
+
+/// The errors in the lesson file, followed by each condition on the page and its current value.
+struct ConditionsPane: Pane {
+  var conditions: [LiveCondition]
+  /// The errors in the last saved version of the file.
+  var problems: [String]
+  var theme: Theme
+  var isFocused: Bool
+
+  func draw(on canvas: inout Canvas, in rect: Rect) {
+    guard rect.width >= 2, rect.height >= 2 else { return }
+    canvas.clipped(to: rect) { canvas in
+      let isSound = problems.isEmpty
+      let count = "\(conditions.count { $0.holds == true }) of \(conditions.count) hold"
+      let title = isSound ? "Conditions" : problems.count == 1 ? "1 error" : "\(problems.count) errors"
+      let frame = theme.frame(
+        title, right: isSound ? count : "previous version", note: isSound ? "" : "Fix it and save",
+        isFocused: isFocused)
+      let inside = frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+      let room = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
+      canvas.clipped(to: room) { canvas in rows(room.width).draw(on: &canvas, in: room) }
+      theme.settle(&canvas, in: rect)
+    }
+  }
+
+  private func rows(_ width: Int) -> TextRows {
+    var rows = TextRows(width: width, theme: theme)
+    for problem in problems { rows.add(problem.withoutMarks, style: theme.style(.bad)) }
+    if conditions.isEmpty, problems.isEmpty {
+      rows.add("No conditions on this page.", style: theme.style(.muted))
+    }
+    var kind: LiveCondition.Kind?
+    for condition in conditions {
+      if condition.kind != kind { rows.add(condition.kind.rawValue, style: theme.style(.muted)) }
+      kind = condition.kind
+      let mark =
+        switch condition.holds {
+        case true: Span("\(theme.glyph(.done)) ", theme.style(.good))
+        case false: Span("\(theme.glyph(.open)) ", theme.style(.text))
+        case nil: Span("? ", theme.style(.muted))
+        }
+      rows.add(condition.label.withoutMarks, lead: [mark])
+      guard !condition.measured.isEmpty else { continue }
+      rows.add(condition.measured.withoutMarks, lead: [Span("  ")], style: theme.style(.muted))
+    }
+    return rows
+  }
+}
+
+extension String {
+  /// The text with its inline markup neutralized.
+  fileprivate var withoutMarks: String { String(map { $0 == "`" ? "'" : $0 }).replacing("**", with: "*") }
+}

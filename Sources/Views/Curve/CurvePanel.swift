@@ -1,0 +1,110 @@
+import Engine
+import Lessons
+import TUI
+import Wording
+
+extension PanelID { static let curve = PanelID("curve") }
+
+/// A plot with one point per run, such as throughput against the number of servers.
+struct CurvePanel: Panel {
+  static let info = PanelInfo(
+    id: .curve, title: "The curve", traits: .scrollable,
+    view: ViewInfo(
+      name: "curve", help: "plot one metric against another, by run",
+      exampleArgument: "promote_after availability", parseArgument: parseArgument, cycle: { _ in [] },
+      placement: .stageOnSmallScreens))
+
+  /// The x and y axes, such as `servers throughput`, or nil for the lesson's choice.
+  private var subject: String?
+  private var table = RunTable()
+  private var pane = CurvePane()
+  let preferredSize: PreferredSize? = PreferredSize(size: Size(56, 12), minimumWidth: 40)
+
+  /// Returns everything that can go on an axis, starting with the columns of the lesson's table of runs.
+  private static func numbers(in context: ViewContext) -> [String] {
+    let schema = context.world.schema
+    let asked = (context.lesson?.columns ?? []).filter { $0.condition.type.isNumber }.map(\.name)
+    let known = (schema.parameters.map { ($0.name, $0.type) } + schema.metrics.map { ($0.name, $0.type) })
+      .filter { $0.1.isNumber }.map(\.0)
+    return asked + known.filter { !asked.contains($0) } + ["availability"]
+  }
+
+  private func axes(in context: ViewContext) -> (x: String, y: String) {
+    let words = (subject ?? context.lessonArgument(for: Self.id) ?? "").split(separator: " ").map(String.init)
+    let schema = context.world.schema
+    let setting =
+      schema.parameters.first(where: \.isNodeCount) ?? schema.parameters.first { $0.type.isNumber }
+    let figure = schema.metrics.first { $0.type.isNumber }
+    return (words.first ?? setting?.name ?? "now", words.dropFirst().first ?? figure?.name ?? "availability")
+  }
+
+  mutating func refresh(in context: ViewContext) {
+    guard isOpen(in: context) else { return }
+    let axes = axes(in: context)
+    let asked = context.lesson?.columns ?? []
+    let own = [axes.x, axes.y].compactMap { name in
+      asked.first { $0.name == name } ?? RunColumn(name, asking: name, of: context.world)
+    }
+    pane.x = axes.x
+    pane.y = axes.y
+    pane.points = []
+    guard own.count == 2 else { return }
+    // The lesson already tracks its own columns for the current run, so reuse them if possible.
+    let columns = own.allSatisfy(asked.contains) ? asked : own
+    table.follow(context.session, columns: columns)
+    let places = own.compactMap { columns.firstIndex(of: $0) }
+    pane.points = table.rows(of: context.session).compactMap { row in
+      let values = places.map { row.values[$0] }
+      let amounts = values.compactMap(\.amount)
+      guard amounts.count == 2, !row.isPresent || context.session.now > .zero else { return nil }
+      return CurvePane.Sample(
+        name: row.name, x: amounts[0], y: amounts[1], words: values.map(RunGrid.cell),
+        isOpen: row.isPresent && (context.isPlaying || context.isRunUndecided))
+    }
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    var pane = pane
+    pane.theme = frame.theme
+    pane.isFocused = isFocused(in: context)
+    pane.draw(on: &canvas, in: rect)
+  }
+
+  func describe(in context: ViewContext) -> [String] {
+    guard isOpen(in: context), !pane.points.isEmpty else { return [] }
+    let points = pane.points.sorted { $0.x < $1.x }.map { "\($0.words[1]) at \($0.words[0]) (\($0.name))" }
+    return ["\(pane.y) vs. \(pane.x): \(points.joined(separator: ", "))."]
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show(let argument): show(argument, in: context)
+    case .move(let direction): move(direction, in: context)
+    default: nil
+    }
+  }
+
+  private static func parseArgument(_ reader: inout TokenReader) throws(Diagnostic) -> String {
+    if reader.isAtEnd { return "" }
+    let below = try reader.name("a setting or metric").text
+    return reader.isAtEnd ? below : try below + " " + reader.name("a metric").text
+  }
+
+  private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
+    let known = Self.numbers(in: context)
+    if let unknown = argument.split(separator: " ").map(String.init).first(where: { !known.contains($0) }) {
+      return [.say(unknownName("No setting or metric", unknown, among: known))]
+    }
+    if !argument.isEmpty { subject = argument }
+    let axes = axes(in: context)
+    return [.say("\(axes.y) vs. \(axes.x), one point per run. Press b to name a run.")]
+  }
+
+  /// Changes the y axis with up and down, and the x axis with left and right.
+  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+    let known = Self.numbers(in: context)
+    let axes = axes(in: context)
+    func next(_ name: String) -> String { known.cycle(from: name, by: move.step) ?? name }
+    return show(move.isVertical ? "\(axes.x) \(next(axes.y))" : "\(next(axes.x)) \(axes.y)", in: context)
+  }
+}

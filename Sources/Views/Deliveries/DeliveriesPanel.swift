@@ -1,0 +1,138 @@
+import Engine
+import TUI
+import Wording
+
+extension PanelID { package static let deliveries = PanelID("deliveries") }
+
+/// A numbered list of the messages in flight, from which the learner delivers them by hand.
+struct DeliveriesPanel: Panel {
+  static let info = PanelInfo(
+    id: .deliveries, title: "The list of deliveries", traits: .scrollable,
+    view: ViewInfo(
+      name: "deliveries", help: "messages in flight; Enter or a number delivers one", cycle: { _ in [] }),
+    keys: [
+      PanelKey(
+        key: .enter, help: "deliver the selected message (or press its number)", label: "deliver",
+        example: "deliver n1>n2 replicate#1")
+    ])
+
+  private var selected = 0
+  private var lines: [DeliveryLine] = []
+  let preferredSize: PreferredSize? = PreferredSize(size: Size(34, 9), minimumWidth: 30)
+
+  mutating func refresh(in context: ViewContext) {
+    guard isOpen(in: context) || isFocused(in: context) else { return }
+    lines = DeliveryLine.lines(of: context.world.flights)
+    selected = selected.clamped(toLast: lines.count - 1)
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    let theme = frame.theme
+    let isFocused = self.isFocused(in: context)
+    let keys = lines.count == 1 ? "1" : "1-\(min(9, lines.count))"
+    canvas.clipped(to: rect) { canvas in
+      let inside = theme.frame(
+        "In flight", right: lines.isEmpty ? "" : "skipped",
+        note: isFocused && !lines.isEmpty ? "\(keys) delivers" : "", isFocused: isFocused
+      ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+      if lines.isEmpty {
+        let words = "Nothing is in flight."
+        canvas.write(words, at: Point(inside.x + 1, inside.y), style: theme.style(.muted))
+      }
+      let places = lines.indices.dropFirst(firstLine(of: inside.height)).prefix(inside.height)
+      for (row, place) in places.enumerated() {
+        let line = lines[place]
+        let age = String(line.age)
+        let isSelected = isFocused && place == selected
+        let room = inside.width - age.columns - 1
+        let text = "\(place < 9 ? String(place + 1) : " ") \(line.text(in: context.roster, width: room - 2))"
+        let start = Point(inside.x, inside.y + row)
+        canvas.write(
+          text.padded(to: room) + " " + age, at: start, style: isSelected ? theme.style(.selection) : .plain)
+        if isSelected { canvas.rest(at: start) }
+      }
+      theme.settle(&canvas, in: rect)
+    }
+  }
+
+  /// Returns the first visible line, scrolled so that the selected one is in view.
+  private func firstLine(of height: Int) -> Int { max(0, selected - height + 1) }
+
+  func status(in context: ViewContext) -> PanelStatus {
+    PanelStatus(
+      footer: [
+        ("1-9", "deliver"), ("z", "undo"), ("0", "restart"), ("H", "hint"), ("tab", "panel"), ("?", "help"),
+        ("q", "quit"),
+      ],
+      handlesEnter: !lines.isEmpty,
+      invitation: context.world.isManual
+        ? "Your turn: press a message's number to deliver it, or z to undo." : nil)
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show where context.world.isManual:
+      return [.say("Messages in flight. Press Enter or a message's number to deliver it.")]
+    case .show:
+      return [.say("Messages in flight. Set scheduling to manual (a) to deliver them yourself.")]
+    case .move(let move) where move.isVertical:
+      selected = (selected + move.step).clamped(toLast: lines.count - 1)
+      return []
+    case .click(let click):
+      guard let rect = context.rect else { return [] }
+      let row = click.point.y - rect.y - 1
+      let index = firstLine(of: rect.height - 2) + row
+      if row >= 0, lines.indices.contains(index) { selected = index }
+      return []
+    case .key(.enter): return lines[ifPresent: selected].map { [.deliver($0.messages)] } ?? []
+    case .digit(let number) where lines.indices.contains(number - 1):
+      selected = number - 1
+      return [.deliver(lines[selected].messages)]
+    default: return nil
+    }
+  }
+}
+
+/// A group of messages in flight that have the same content and share a sender or a receiver.
+package struct DeliveryLine: Sendable {
+  private(set) var messages: [MessageName]
+  /// The payload, without its empty fields.
+  private let words: String
+  /// How many other messages were delivered by hand since the first of them was sent.
+  package let age: Int
+
+  /// Groups messages into lines, in the order in which they were sent.
+  package static func lines(of flights: [MessageView]) -> [DeliveryLine] {
+    flights.reduce(into: []) { lines, flight in
+      let payload = flight.payload
+      let said = payload.parts.filter { $0.value != .none }.map(\.words)
+      let words = ([payload.name] + said).joined(separator: " ")
+      if let place = lines.lastIndex(where: { $0.takes(flight.name, words) }) {
+        lines[place].messages.append(flight.name)
+      } else {
+        lines.append(DeliveryLine(messages: [flight.name], words: words, age: flight.passedOver))
+      }
+    }
+  }
+  private func takes(_ name: MessageName, _ words: String) -> Bool {
+    guard words == self.words, !messages.contains(where: { $0.from == name.from && $0.to == name.to }) else {
+      return false
+    }
+    return messages.allSatisfy { $0.from == name.from } || messages.allSatisfy { $0.to == name.to }
+  }
+
+  /// `p1>a1 a2 a3 prepare 3`, or `p1>3 nodes prepare 3` if the names don't fit.
+  package func text(in roster: Roster, width: Int) -> String {
+    func names(_ ids: [NodeID]) -> [String] {
+      ids.reduce(into: []) { names, id in
+        if !names.contains(roster.name(id)) { names.append(roster.name(id)) }
+      }
+    }
+    let from = names(messages.map(\.from))
+    let to = names(messages.map(\.to))
+    let full = "\(from.joined(separator: " "))>\(to.joined(separator: " ")) \(words)"
+    if full.columns <= width { return full }
+    func short(_ names: [String]) -> String { names.count == 1 ? names[0] : "\(names.count) nodes" }
+    return "\(short(from))>\(short(to)) \(words)".fitted(to: width)
+  }
+}

@@ -1,0 +1,45 @@
+import Engine
+import TUI
+import Wording
+
+extension PanelID { package static let diagram = PanelID("diagram") }
+
+/// The cluster: its nodes, its links and the messages in flight.
+struct DiagramPanel: Panel {
+  static let info = PanelInfo(
+    id: .diagram, title: "The cluster", aliases: ["cluster", "messages"],
+    traits: [.supportsViewpoint, .primary], view: ViewInfo(name: "cluster"))
+
+  static func availability(in context: ViewContext) -> Availability { .all }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    // A prediction is about the next run, so mark what's on screen as the previous one.
+    let isOld = context.lesson?.awaitsPrediction == true && context.session.now > .zero
+    DiagramPane(
+      frame.scene, theme: frame.theme, fields: context.lesson?.layout.fields ?? [],
+      selection: context.selection,
+      painting: context.partitionSides, viewpoint: context.viewpoint, isFocused: isFocused(in: context),
+      title: isOld ? "Cluster · previous run" : "Cluster", cache: frame.cache
+    ).draw(on: &canvas, in: rect)
+  }
+
+  func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    guard case .click(let click) = event else { return nil }
+    if context.partitionSides != nil { return click.target?.node.map { [.switchSide($0)] } ?? [] }
+    if let loss = click.loss, let intents = inspect(loss, in: context.world) { return intents }
+    return click.target.map { [.select($0)] } ?? []
+  }
+
+  /// Describes a lost message. Returns nil if it was lost too long ago to find in the trace.
+  private func inspect(_ loss: Loss, in world: any World) -> [Intent]? {
+    let losses = world.losses(since: loss.time, among: 2_000)
+    guard let index = losses.first(where: { world.traceEvent($0).message == loss.message }) else {
+      return nil
+    }
+    let line = world.traceLine(index)
+    return [
+      .pause, .highlight(.link(Direction(loss.message.from, loss.message.to))), .inquire(event: index),
+      .say("\(clock(line.time)) s, \(line.sentence) Press y for the cause.", hint: StatusHint.goesThere),
+    ]
+  }
+}

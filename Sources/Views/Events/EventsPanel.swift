@@ -1,0 +1,204 @@
+import Engine
+import Sessions
+import TUI
+import Wording
+
+extension PanelID { package static let events = PanelID("events") }
+
+/// The run's events, one per line, with a cursor, a filter and search.
+struct EventsPanel: Panel {
+  static let info = PanelInfo(
+    id: .events, title: "What happened",
+    traits: [.supportsViewpoint, .searchable, .scrollable, .secondaryKeys],
+    keys: [
+      PanelKey(key: .enter, help: "jump to the selected event", label: "go there"),
+      PanelKey(
+        key: .character("F"), help: "filter by each kind of event in turn", label: "kind",
+        example: "filter kind receive"),
+      PanelKey(
+        key: .character("S"), help: "toggle showing only the selected node's events", label: "by node",
+        example: "filter node n2", requirement: "needs a selected node: press its number"),
+      PanelKey(key: .pageUp, help: "previous page of events"),
+      PanelKey(key: .pageDown, help: "next page of events"),
+      PanelKey(key: .home, help: "the first event listed"),
+      PanelKey(key: .end, help: "the newest event"),
+    ],
+    commands: [.filter])
+
+  /// The most events that one key press scans.
+  private static let scanLimit = 100_000
+  private static let emptyMessage = "No events to show. Use :filter off to see them all."
+
+  /// The trace index under the cursor, or nil to follow the newest event.
+  var cursor: Int?
+  private(set) var filter = EventFilter.all
+  private(set) var scan = EventScan()
+
+  static func availability(in context: ViewContext) -> Availability { .all }
+
+  // MARK: The list
+
+  mutating func refresh(in context: ViewContext) {
+    if let cursor, cursor >= context.world.traceCount { self.cursor = nil }
+    // Matching text is far slower than matching a kind or a node.
+    load(rows: context.size.height, limit: filter.text == nil ? Self.scanLimit : 2_000, in: context)
+  }
+
+  func isLoading(in context: ViewContext) -> Bool {
+    filter.text != nil && !scan.isComplete
+      && scan.found.count < neededCount(rows: context.size.height, in: context)
+  }
+
+  /// Scans for enough matches to fill `rows` above the cursor, or for all of them if the filter is cheap.
+  private mutating func load(rows: Int, limit: Int = scanLimit, in context: ViewContext) {
+    guard isFiltered(in: context) else { return }
+    let question = EventScan.Question(
+      filter: filter, viewpoint: context.viewpoint, generation: context.session.generation)
+    let wanted = filter.text == nil ? .max : neededCount(rows: rows, in: context)
+    scan.follow(context.world, question, wanted: wanted, limit: limit)
+  }
+
+  /// Returns the number of matches from the newest one back to `rows` above the cursor.
+  private func neededCount(rows: Int, in context: ViewContext) -> Int {
+    let list = list(in: context)
+    return rows + (cursor.map { list.count - 1 - list.place(of: $0) } ?? 0)
+  }
+
+  private func isFiltered(in context: ViewContext) -> Bool { filter != .all || context.viewpoint != nil }
+
+  private func list(in context: ViewContext) -> EventList {
+    EventList(found: isFiltered(in: context) ? scan.found : nil, total: context.world.traceCount)
+  }
+
+  /// Returns the trace index under the cursor, which is the newest listed event until the cursor is moved.
+  func eventUnderCursor(in context: ViewContext) -> Int? {
+    let list = list(in: context)
+    guard list.count > 0 else { return nil }
+    return list[cursor.map { max(0, list.place(of: $0)) } ?? list.count - 1]
+  }
+
+  // MARK: Drawing
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    pane(in: context, frame.theme, in: rect, isFocused: isFocused(in: context)).draw(on: &canvas, in: rect)
+  }
+
+  private func pane(in context: ViewContext, _ theme: Theme, in rect: Rect, isFocused: Bool) -> EventsPane {
+    let rows = max(1, rect.height - (rect.height >= 3 ? 2 : 0))
+    let list = list(in: context)
+    let count = list.count
+    let world = context.world
+    let chosen = cursor.flatMap { _ in eventUnderCursor(in: context) }
+    let newest = chosen.map { min(count - 1, max(list.place(of: $0) + rows / 2, rows - 1)) } ?? count - 1
+    let lines = newest < 0 ? [] : (max(0, newest - rows + 1)...newest).map { world.traceLine(list[$0]) }
+    var pane = EventsPane(
+      lines, count: world.traceCount, roster: context.roster, theme: theme,
+      selected: isFocused ? chosen : nil,
+      viewpoint: context.viewpoint, isFocused: isFocused)
+    pane.showsNow = filter == .all && (chosen == nil || newest == count - 1)
+    pane.isListed = chosen != nil
+    pane.own = context.localClock
+    if filter != .all {
+      let counted = "\(count)\(scan.isComplete ? "" : "+")"
+      pane.counted = context.viewpoint == nil ? "\(counted) of \(world.traceCount)" : counted
+      pane.note = "filter \(filter.words)"
+    } else if isFocused {
+      pane.note = "enter jump there · / find · F kind · S node"
+    }
+    return pane
+  }
+
+  // MARK: Input
+
+  func status(in context: ViewContext) -> PanelStatus {
+    PanelStatus(handlesEnter: cursor != nil || filter != .all)
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .move(let move) where move.isVertical: return moveCursor(by: move.step, in: context)
+    case .key(.pageUp): return moveCursor(by: -context.pageHeight, in: context)
+    case .key(.pageDown): return moveCursor(by: context.pageHeight, in: context)
+    case .key(.home): return moveCursor(by: -context.world.traceCount, in: context)
+    case .key(.end):
+      cursor = nil
+      return [.say("Following new events as they happen.")]
+    case .key(.enter):
+      guard let index = eventUnderCursor(in: context) else { return [.say(Self.emptyMessage)] }
+      cursor = nil
+      return [.jump(toEvent: index)]
+    case .key(.character("F")): return [.run(.filter(filter.withNextKind))]
+    case .key(.character("S")):
+      var toggled = filter
+      toggled.node = filter.node == nil ? context.selection?.node.map(context.roster.name) : nil
+      return toggled == filter ? nil : [.run(.filter(toggled))]
+    case .click(let click): return select(at: click.point, in: context)
+    case .command(.filter(let filter)): return apply(filter, in: context)
+    case .find(let step, let isNewSearch):
+      return [.pause, find(step, includingCursor: isNewSearch, in: context)]
+    case .why:
+      guard let index = eventUnderCursor(in: context) else { return nil }
+      return [.explain(Explainer(context).explain(context.world.traceEvent(index)))]
+    default: return nil
+    }
+  }
+
+  private mutating func moveCursor(by step: Int, in context: ViewContext) -> [Intent] {
+    if step < 0 { load(rows: context.size.height - step, in: context) }
+    let list = list(in: context)
+    guard let current = eventUnderCursor(in: context) else { return [.say(Self.emptyMessage)] }
+    let row = list.place(of: current)
+    let next = (row + step).clamped(toLast: list.count - 1)
+    cursor = list[next]
+    let prefix = next != row ? "" : step < 0 ? "First: " : "Last: "
+    return [.pause, .say(prefix + sentence(for: list[next], in: context), hint: StatusHint.goesThere)]
+  }
+
+  private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
+    guard let rect = context.rect else { return [] }
+    let pane = pane(in: context, Theme(), in: rect, isFocused: true)
+    if pane.isListed, let line = pane.lines[ifPresent: point.y - rect.y - 1] { cursor = line.index }
+    return moveCursor(by: 0, in: context)
+  }
+
+  private func sentence(for index: Int, in context: ViewContext) -> String {
+    let line = context.world.traceLine(index)
+    return "\(clock(context.localTime(line.time))) s, \(line.sentence)"
+  }
+
+  private mutating func apply(_ filter: EventFilter, in context: ViewContext) -> [Intent] {
+    if let node = filter.node, context.roster.id(named: node) == nil {
+      return [.say(unknownName("No node", node, among: context.roster.names))]
+    }
+    self.filter = filter
+    cursor = nil
+    load(rows: context.size.height, in: context)
+    guard filter != .all else { return [.say("All events.")] }
+    let count = "\(scan.found.count)\(scan.isComplete ? "" : " so far")"
+    return [.say("Only events with \(filter.words): \(count). :filter off shows all.")]
+  }
+
+  /// Moves to the next match. The cursor starts at the newest event, so a positive step goes back in time.
+  private mutating func find(_ step: Int, includingCursor: Bool, in context: ViewContext) -> Intent {
+    if step > 0 { load(rows: Self.scanLimit, in: context) }
+    guard let current = eventUnderCursor(in: context) else { return .say(Self.emptyMessage) }
+    let list = list(in: context)
+    let start = list.place(of: current)
+    let rows =
+      step > 0
+      ? stride(from: includingCursor ? start : start - 1, through: 0, by: -1)
+      : stride(from: start + 1, through: list.count - 1, by: 1)
+    let world = context.world
+    let needle = context.searchText.lowercased()
+    let quoted = quotedForMessage(context.searchText)
+    let total = Double(min(Self.scanLimit, list.count))
+    context.progress.begin("Looking for \(quoted)")
+    for (count, row) in zip(1...Self.scanLimit, rows) {
+      if count % 500 == 0, !context.progress.report(Double(count) / total) { break }
+      guard EventScan.words(world.traceLine(list[row]), world.roster).contains(needle) else { continue }
+      cursor = list[row]
+      return .say(sentence(for: list[row], in: context), hint: StatusHint.findsEarlier)
+    }
+    return .say("No \(step > 0 ? "earlier" : "later") event matches \(quoted).")
+  }
+}

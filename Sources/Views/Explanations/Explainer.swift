@@ -1,0 +1,362 @@
+import Engine
+import Sessions
+import Wording
+
+/// An answer to "why?".
+package struct Explanation: Equatable, Sendable {
+  /// A point in the run: an index in the trace, or a time at which no event was recorded.
+  package enum Origin: Equatable, Sendable {
+    case event(Int)
+    case instant(Instant)
+
+    init(event: Int?, at instant: Instant) { self = event.map(Origin.event) ?? .instant(instant) }
+  }
+
+  package var sentence: String
+  /// Where the cause is, or nil if there's nothing to jump to.
+  package var origin: Origin?
+}
+
+/// Finds the event that caused a node's state, a link's state, a message, a marker or another event.
+///
+/// It reveals nothing that the context's viewpoint couldn't know.
+package struct Explainer {
+  /// The most events that are scanned for a send or a handler.
+  private static let scanLimit = 200_000
+
+  private let context: ViewContext
+  private var session: Session { context.session }
+  private var world: any World { context.world }
+  private var roster: Roster { context.roster }
+  private var viewpoint: NodeID? { context.viewpoint }
+
+  package init(_ context: ViewContext) { self.context = context }
+
+  package func explainSelection() -> Explanation {
+    switch context.selection {
+    case .node(let id):
+      if let viewpoint, viewpoint != id {
+        return Explanation(sentence: "\(roster.name(viewpoint)) can't see the state of \(roster.name(id)).")
+      }
+      return explain(.node(id), of: id)
+    case .link(let link): return viewpoint == nil ? explain(link) : unknowable
+    case .message(let name): return viewpoint == nil ? explain(name) : unknowable
+    case nil: return Explanation(sentence: "First select a node (1-9), a message (m) or a link (K).")
+    }
+  }
+
+  private var unknowable: Explanation {
+    Explanation(sentence: "\(viewpoint.map(roster.name) ?? "It") can't know that. Press V to exit.")
+  }
+
+  /// Searches back for the last change to a value. This can be slow, so it reports context.progress.
+  private func lastChange(of observed: ObservedValue, in session: Session) -> Change? {
+    context.progress.begin("Looking for the cause")
+    return session.lastChange(of: observed) { context.progress.report($0) }
+  }
+
+  // MARK: Nodes
+
+  func explain(_ subject: InspectorRow.Subject, of id: NodeID) -> Explanation {
+    switch subject {
+    case .field(let name): explain(.field(id, name), of: id)
+    case .disk(let name): explain(.disk(id, name), of: id)
+    case .timer(let name): explain(.timer(id, name), of: id)
+    case .condition: explain(.condition(id), of: id)
+    case .lamport: explain(.lamport(id), of: id)
+    case .clock: explainClock(id)
+    }
+  }
+
+  private func explain(_ observed: ObservedValue, of id: NodeID) -> Explanation {
+    guard let change = lastChange(of: observed, in: session) else {
+      return Explanation(sentence: "Nothing has changed \(subject(of: observed)) since the start.")
+    }
+    if viewpoint != nil, let record = change.record, world.traceKind(record) == .command {
+      return Explanation(sentence: "\(roster.name(id)) can't know that: the cause was external.")
+    }
+    let time = clock(context.localTime(change.instant))
+    // For a whole node, the cause comes first, because the list of changes can be long.
+    let sentence =
+      if case .node(let was, let old) = change.old, case .node(was, let new) = change.new {
+        "\(roster.name(id)) last changed at \(time) s, \(cause(change)): \(Self.names(old, new))."
+      } else {
+        "\(subject(of: observed)) \(Self.became(change)) at \(time) s, \(cause(change))."
+      }
+    return Explanation(sentence: sentence, origin: .init(event: change.record, at: change.instant))
+  }
+
+  private func subject(of observed: ObservedValue) -> String {
+    switch observed {
+    case .field(let id, let name): "\(roster.name(id))'s \(name)"
+    case .disk(let id, let name): "\(name) on \(roster.name(id))'s disk"
+    case .node(let id), .condition(let id): roster.name(id)
+    case .lamport(let id): "\(roster.name(id))'s Lamport clock"
+    case .timer(let id, let name): "\(roster.name(id))'s timer \(name)"
+    case .link(let from, let to): "\(roster.name(from))>\(roster.name(to))"
+    }
+  }
+
+  /// Describes a change in a few words, such as `became 3` or `was set`.
+  private static func became(_ change: Change) -> String {
+    switch (change.old, change.new) {
+    case (.value(let old), .value(let new)): became(old, new)
+    case (.node, .node(let condition, _)): "became \(condition.rawValue)"
+    case (_, .condition(let condition)): "became \(condition.rawValue)"
+    case (_, .timer): "was set"
+    case (_, .noTimer): "stopped"
+    default: "changed"
+    }
+  }
+
+  private static func became(_ old: Value?, _ new: Value?) -> String {
+    let news = ValueDifference(of: new, after: old)
+    return news.isEmpty ? "became empty" : "\(news.isMore ? "got" : "became") \(news.text)"
+  }
+
+  /// Lists the fields that differ between two states of a node.
+  private static func names(_ old: [Field], _ new: [Field]) -> String {
+    let changed = new.filter { !old.contains($0) }.map { field in
+      let news = ValueDifference(of: field.value, after: old.first { $0.name == field.name }?.value)
+      let verb = news.isMore ? "got" : "now"
+      return news.isEmpty ? "\(field.name) (now empty)" : "\(field.name) (\(verb) \(news.text))"
+    }
+    return changed.isEmpty ? "its memory" : changed.prefix(3).joined(separator: ", ")
+  }
+
+  private func explainClock(_ id: NodeID) -> Explanation {
+    let name = roster.name(id)
+    if viewpoint != nil { return Explanation(sentence: "\(name) cannot know whether its clock is right.") }
+    if let change = world.clockChanges(of: id).last, change.isCorrection {
+      return Explanation(
+        sentence: "\(name) corrected its own clock at \(clock(change.instant)) s.",
+        origin: .instant(change.instant))
+    }
+    let found = lastCommand { command in
+      if case .fault(.clock(id, _, _)) = command { true } else { false }
+    }
+    guard let found else {
+      return Explanation(sentence: "Nothing has changed \(name)'s clock, so it shows the true time.")
+    }
+    let line = world.traceLine(found)
+    return Explanation(
+      sentence: "\(name)'s clock was set at \(clock(line.time)) s, by the command \(line.text).",
+      origin: .event(found))
+  }
+
+  /// Returns the trace index of the last matching command that wasn't refused.
+  private func lastCommand(_ matches: (Command) -> Bool) -> Int? {
+    for landmark in stride(from: world.landmarkCount - 1, through: 0, by: -1) {
+      let index = world.landmark(landmark)
+      guard let command = world.traceLine(index).command, matches(command) else { continue }
+      let isRefused = index + 1 < world.traceCount && world.traceLine(index + 1).refusal != nil
+      if !isRefused { return index }
+    }
+    return nil
+  }
+
+  // MARK: Links and messages
+
+  private func explain(_ link: Direction) -> Explanation {
+    let name = "\(roster.name(link.from))>\(roster.name(link.to))"
+    guard let change = lastChange(of: .link(from: link.from, to: link.to), in: session) else {
+      return Explanation(sentence: "\(name) hasn't changed since the start of the run.")
+    }
+    let isUsual = !world.link(from: link.from, to: link.to).isUnusual
+    return Explanation(
+      sentence:
+        "\(name) \(isUsual ? "went back to normal at" : "last changed at") \(clock(change.instant)) s, "
+        + "\(cause(change)).",
+      origin: .init(event: change.record, at: change.instant))
+  }
+
+  private func explain(_ name: MessageName) -> Explanation {
+    guard let flight = world.flights.first(where: { $0.name == name }) else {
+      return Explanation(sentence: "That message is no longer in flight.")
+    }
+    let what = context.text.print(name)
+    if flight.isHeld, let hold = lastCommand({ $0 == .fault(.hold(name)) }) {
+      let time = clock(world.traceLine(hold).time)
+      return Explanation(
+        sentence: "\(what) has been held since \(time) s. Press o to release it.", origin: .event(hold))
+    }
+    if flight.isReady {
+      let set = lastCommand { $0 == .set(parameter: "scheduling", to: .text("manual")) }
+      let since = set.map { " since \(clock(world.traceLine($0).time)) s" } ?? ""
+      return Explanation(
+        sentence: "\(what) is ready, but delivery has been manual\(since). Press Enter to deliver it.",
+        origin: set.map { .event($0) } ?? .instant(flight.sent))
+    }
+    if flight.isClogged {
+      let clogged = explain(Direction(name.from, name.to))
+      return Explanation(sentence: "\(what) is waiting: \(clogged.sentence)", origin: clogged.origin)
+    }
+    if name.copy != nil, let made = lastCommand({ $0 == .fault(.duplicate(name.original)) }) {
+      let time = clock(world.traceLine(made).time)
+      return Explanation(sentence: "\(what) was duplicated by a command at \(time) s.", origin: .event(made))
+    }
+    guard let send = sendEvent(of: name, from: flight.sent) else {
+      return Explanation(
+        sentence: "\(what) was sent at \(clock(flight.sent)) s.", origin: .instant(flight.sent))
+    }
+    let who = roster.name(name.from)
+    return Explanation(
+      sentence: "\(what) was sent at \(clock(flight.sent)) s, \(handlerCause(of: send) ?? "by \(who)").",
+      origin: .event(send))
+  }
+
+  /// Returns the trace index at which a message was sent.
+  private func sendEvent(of name: MessageName, from time: Instant) -> Int? {
+    var index = world.firstTraceIndex(after: time - .microseconds(1))
+    while index < world.traceCount {
+      let event = world.traceEvent(index)
+      if event.time > time { return nil }
+      if event.kind == .send, event.message == name.original { return index }
+      index += 1
+    }
+    return nil
+  }
+
+  // MARK: Events
+
+  package func explain(_ event: TraceEvent) -> Explanation {
+    if let viewpoint, event.node != viewpoint { return unknowable }
+    let what = world.traceLine(event.index).sentence
+    switch event.kind {
+    case .send:
+      guard let handler = handler(of: event.index) else { break }
+      return Explanation(sentence: "\(what) That happened \(cause(at: handler)).", origin: .event(handler))
+    case .receive:
+      // A node can't know why a message was sent to it.
+      guard viewpoint == nil, let name = event.message?.original else { break }
+      let first = max(0, event.index - Self.scanLimit)
+      for index in stride(from: event.index - 1, through: first, by: -1) {
+        let sent = world.traceEvent(index)
+        guard sent.kind == .send, sent.message == name else { continue }
+        let time = clock(sent.time)
+        return Explanation(
+          sentence: "\(what) \(roster.name(name.from)) sent it at \(time) s.", origin: .event(index))
+      }
+    case .timer: return explainTimer(event, what)
+    case .lost: return explainLoss(event, what)
+    default: break
+    }
+    return Explanation(sentence: "\(what) Nothing in the run caused it: it came from outside.")
+  }
+
+  /// Finds the event that set a timer.
+  private func explainTimer(_ event: TraceEvent, _ what: String) -> Explanation {
+    guard let node = event.node, case .timer(let name) = world.traceLine(event.index).content else {
+      return Explanation(sentence: what)
+    }
+    // Rewind to just before the timer fired.
+    var past = session
+    past.seek(toRecord: event.index)
+    _ = past.stepBack()
+    guard let set = lastChange(of: .timer(node, name), in: past) else {
+      return Explanation(sentence: "\(what) It was set at the start.")
+    }
+    return Explanation(
+      sentence: "\(what) It was set at \(clock(context.localTime(set.instant))) s, \(cause(set)).",
+      origin: .init(event: set.record, at: set.instant))
+  }
+
+  /// Finds the fault that stopped a message.
+  private func explainLoss(_ event: TraceEvent, _ what: String) -> Explanation {
+    guard let message = event.message else { return Explanation(sentence: what) }
+    let observed: ObservedValue
+    switch world.traceLine(event.index).loss {
+    case .partition, .cut, .kindCut: observed = .link(from: message.from, to: message.to)
+    case .receiverDown, .receiverCrashed: observed = .condition(message.to)
+    case .chance: return Explanation(sentence: "\(what) The link drops some messages at random.")
+    case .dropped, .damaged, nil: return Explanation(sentence: what)
+    }
+    var past = session
+    past.seek(toRecord: event.index)
+    guard let change = lastChange(of: observed, in: past) else { return Explanation(sentence: what) }
+    return Explanation(
+      sentence: "\(what) That's been the case since \(clock(change.instant)) s, \(cause(change)).",
+      origin: .init(event: change.record, at: change.instant))
+  }
+
+  // MARK: Markers
+
+  /// Explains the last marker at or before the playhead: a command, a violation or a new epoch.
+  func explainLastMarker() -> Explanation {
+    if let viewpoint {
+      return Explanation(sentence: "\(roster.name(viewpoint)) can't see markers. Press V to exit.")
+    }
+    // The trace ends at the playhead.
+    let landmark = world.landmarkCount > 0 ? world.landmark(world.landmarkCount - 1) : nil
+    if world.epochCount > 1 {
+      let epoch = world.epochChange(world.epochCount - 1)
+      if landmark.map({ world.traceEvent($0).time <= epoch.instant }) ?? true { return explain(epoch) }
+    }
+    guard let landmark else {
+      return Explanation(sentence: "No markers so far. Press ] to jump to the next one.")
+    }
+    let line = world.traceLine(landmark)
+    let what = line.kind == .command ? "the command \(line.text), issued from outside" : line.words
+    return Explanation(
+      sentence: "The marker at \(clock(line.time)) s is \(what).", origin: .event(landmark))
+  }
+
+  private func explain(_ epoch: EpochChange) -> Explanation {
+    let name = (world.schema.description.epoch ?? "epoch").capitalisedFirst
+    let began = "\(name) \(epoch.epoch) began at \(clock(epoch.instant)) s"
+    guard let record = startingEvent(of: epoch) else {
+      return Explanation(sentence: "\(began).", origin: .instant(epoch.instant))
+    }
+    let who = world.traceEvent(record).node.map { " on \(roster.name($0))" } ?? ""
+    return Explanation(sentence: "\(began)\(who), \(cause(at: record)).", origin: .event(record))
+  }
+
+  /// Returns the trace index of the event that started an epoch, which may be one of several at that time.
+  private func startingEvent(of epoch: EpochChange) -> Int? {
+    var past = session
+    past.seek(to: max(.zero, epoch.instant - .microseconds(1)))
+    for _ in 0..<1_000 where (past.world.epoch ?? 0) < epoch.epoch {
+      guard past.step() else { return nil }
+    }
+    return LastStep(in: past.world)?.lines[0].index
+  }
+
+  // MARK: Causes
+
+  private func cause(_ change: Change) -> String {
+    change.record.map(cause(at:)) ?? "when it thawed"
+  }
+
+  /// Describes the event at a trace index as a cause, such as `when the timer promote fired`.
+  func cause(at index: Int) -> String {
+    let line = world.traceLine(index)
+    let other = line.other.map(roster.name) ?? ""
+    let node = line.node.map(roster.name) ?? ""
+    return switch line.kind {
+    case .command: "by the command \(line.text)"
+    case .timer: "when the \(line.text) fired"
+    case .receive: "when \(line.words) arrived from \(other)"
+    case .serve: "when \(node) requested \(line.words)"
+    case .boot: "when \(node) started"
+    case .send: "when it sent \(line.words) to \(other)"
+    default: "when \(line.words)"
+    }
+  }
+
+  private func handlerCause(of send: Int) -> String? { handler(of: send).map(cause(at:)) }
+
+  /// Returns the trace index of the event that a node was handling when it sent a message.
+  private func handler(of send: Int) -> Int? {
+    let event = world.traceEvent(send)
+    for index in stride(from: send - 1, through: max(0, send - Self.scanLimit), by: -1) {
+      let before = world.traceEvent(index)
+      if before.time < event.time { return nil }
+      switch before.kind {
+      case .boot, .receive, .timer: if before.node == event.node { return index }
+      case .serve: return index
+      default: break
+      }
+    }
+    return nil
+  }
+}

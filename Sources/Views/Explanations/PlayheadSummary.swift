@@ -1,0 +1,64 @@
+import Engine
+import Sessions
+import Wording
+
+/// Describes the last event at or before the playhead, as far as the viewpoint knows about it.
+package struct PlayheadSummary {
+  private let context: ViewContext
+  private let isBrief: Bool
+  private var world: any World { context.world }
+
+  /// - Parameter isBrief: leaves out an event's effects, for when every event is already being narrated.
+  package init(_ context: ViewContext, isBrief: Bool) {
+    self.context = context
+    self.isBrief = isBrief
+  }
+
+  /// The last event and its effects.
+  package var lastEvent: String {
+    if let viewpoint = context.viewpoint { return lastEvent(knownTo: viewpoint) }
+    guard let step = LastStep(in: world) else { return "Nothing has happened yet." }
+    if isBrief { return world.traceLine(world.traceCount - 1).sentence }
+    return step.sentence(after: step.time == world.now ? state(before: step) : nil, in: world)
+  }
+
+  /// Why the simulation has stopped for good, or nil if it hasn't.
+  package var stopReason: String? {
+    world.stopReason.map { $0.sentence(in: world.roster).capitalisedFirst + "." }
+  }
+
+  /// Where a seek ended up, and what last happened there.
+  package var arrival: String {
+    if let stopReason { return stopReason }
+    let time = "At \(minutes(context.now))."
+    guard !isBrief, context.viewpoint == nil, let step = LastStep(in: world) else { return time }
+    if step.time == world.now { return "\(time) \(lastEvent)" }
+    return "\(time) Last event, at \(clock(step.time)) s: \(step.sentence(after: nil, in: world))"
+  }
+
+  private func lastEvent(knownTo node: NodeID) -> String {
+    let name = world.roster.name(node)
+    guard let event = world.recentEvent(where: { $0.isKnown(to: node) }) else {
+      return "\(name) hasn't seen any events yet."
+    }
+    let time = clock(context.localTime(event.time))
+    return "The last event \(name) saw, at \(time) s: \(world.traceLine(event.index).sentence)"
+  }
+
+  /// Returns the state of the step's node just before the step, by rewinding a copy of the run.
+  private func state(before step: LastStep) -> Inspection? {
+    guard let node = step.lines[0].node, !world.roster.isClient(node) else { return nil }
+    var past = context.session
+    // Evaluating the lesson's goals would cost more than replaying the events.
+    past.observe(with: nil)
+    guard past.stepBack() else { return nil }
+    return past.world.node(node).inspection
+  }
+}
+
+extension World {
+  /// Returns the latest matching event among the last 50,000.
+  package func recentEvent(where matches: (TraceEvent) -> Bool) -> TraceEvent? {
+    (0..<traceCount).suffix(50_000).last { matches(traceEvent($0)) }.map(traceEvent)
+  }
+}

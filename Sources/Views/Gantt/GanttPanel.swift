@@ -1,0 +1,112 @@
+import Engine
+import TUI
+import Wording
+
+extension PanelID { package static let gantt = PanelID("gantt") }
+
+/// A Gantt chart, with a row for each worker and a bar for each task.
+struct GanttPanel: Panel {
+  static let info = PanelInfo(
+    id: .gantt, title: "The Gantt chart", traits: .scrollable,
+    view: ViewInfo(
+      name: "gantt", help: "who did what and when, as bars", parseArgument: parseArgument,
+      cycle: { tables(of: $0.world.schema).isEmpty ? [] : [""] }, placement: .stageOnSmallScreens))
+
+  /// The name of the table, or nil for the lesson's choice or the first one.
+  private var name: String?
+  /// The number of columns scrolled back from the end.
+  private var offset = 0
+  /// The number of rows scrolled off the top.
+  private var top = 0
+  private(set) var preferredSize: PreferredSize? = PreferredSize(size: Size(76, 8), minimumWidth: 40)
+
+  /// Returns the tables whose rows are tasks.
+  static func tables(of schema: Schema) -> [TableSchema] {
+    schema.tables.filter(\.isSchedule)
+  }
+
+  private func chart(in context: ViewContext) -> GanttChart? {
+    let tables = Self.tables(of: context.world.schema)
+    let name = name ?? context.lessonArgument(for: Self.id)
+    return (tables.first { $0.name == name } ?? tables.first).map { GanttChart($0, context.world) }
+  }
+
+  mutating func refresh(in context: ViewContext) {
+    guard !context.isPlaying, isOpen(in: context), let chart = chart(in: context) else { return }
+    preferredSize = PreferredSize(size: Size(76, max(3, chart.rows.count) + 2), minimumWidth: 40)
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    guard !rect.isEmpty else { return }
+    let theme = frame.theme
+    let room = rect.inset(by: 1)
+    let isFocused = self.isFocused(in: context)
+    let known = chart(in: context)
+    guard let chart = known, !chart.rows.isEmpty else {
+      theme.frame(known?.title ?? "Gantt", isFocused: isFocused).draw(
+        on: &canvas, in: rect, glyphs: theme.glyphs)
+      let words = "No work has started yet."
+      canvas.clipped(to: room) { $0.write(words.fitted(to: room.width - 2), at: Point(room.x + 1, room.y)) }
+      return theme.settle(&canvas, in: rect)
+    }
+    theme.frame(chart.title, right: chart.legend, isFocused: isFocused)
+      .draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+    let scale = GanttScale(chart, in: room, offset: offset)
+    let count = chart.rows.count
+    canvas.clipped(to: rect) { canvas in scale.drawAxis(on: &canvas, y: rect.maxY - 1, theme) }
+    canvas.clipped(to: room) { canvas in
+      // Where there is room, the time that each piece took stands below it.
+      let step = min(3, max(1, (room.height + 1) / count))
+      let isTimed = step * count <= room.height && step > 1
+      for (place, row) in chart.rows.dropFirst(top.clamped(toLast: count - room.height)).enumerated() {
+        let y = room.y + place * step
+        let node = frame.scene.nodes.first { $0.name == row.name }
+        let isDown = node?.condition == .down
+        let isSelected = node != nil && node?.id == context.selection?.node
+        let style = theme.style(isSelected ? .selection : isDown ? .bad : .text)
+        if row.isFirst {
+          canvas.write(row.name + (isDown ? "×" : ""), at: Point(room.x + 1, y), style: style)
+        }
+        for piece in row.pieces { scale.draw(piece, on: &canvas, y: y, isTimed: isTimed, theme) }
+      }
+    }
+    theme.settle(&canvas, in: rect)
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show(let argument): show(argument, in: context)
+    case .move(let direction): move(direction, in: context)
+    default: nil
+    }
+  }
+
+  private static func parseArgument(_ reader: inout TokenReader) throws(Diagnostic) -> String {
+    reader.offer(.table)
+    return reader.isAtEnd ? "" : try reader.name("a table with the columns begin and end").text
+  }
+
+  private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
+    let names = Self.tables(of: context.world.schema).map(\.name)
+    if !argument.isEmpty, !names.contains(argument) {
+      return [.say(unknownName("No table with begin and end", argument, among: names))]
+    }
+    if !argument.isEmpty { name = argument }
+    offset = 0
+    top = 0
+    return [.say(names.isEmpty ? "This system has no table with begin and end." : "Who did what, and when.")]
+  }
+
+  /// Scrolls the chart. If all rows fit, up and down move the selection instead.
+  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent]? {
+    guard let chart = chart(in: context) else { return [] }
+    let inside = (context.rect ?? Rect(context.size)).inset(by: 1)
+    if move.isVertical {
+      guard chart.rows.count > inside.height else { return nil }
+      top = (top + move.step).clamped(toLast: chart.rows.count - inside.height)
+    } else {
+      offset = (offset - move.step).clamped(toLast: GanttScale(chart, in: inside, offset: 0).hidden)
+    }
+    return []
+  }
+}

@@ -1,0 +1,251 @@
+import Checkers
+import Engine
+import Lessons
+import TUI
+import Wording
+
+extension PanelID { package static let history = PanelID("history") }
+
+/// The clients' requests and responses, and whether they're consistent.
+struct HistoryPanel: Panel {
+  static let info = PanelInfo(
+    id: .history, title: "The client history", aliases: ["acked-writes"],
+    traits: [.supportsViewpoint, .secondaryKeys], view: ViewInfo(name: "history", cycle: { _ in [] }),
+    keys: [
+      PanelKey(key: .enter, help: "jump to the end of the selected operation", label: "go there"),
+      PanelKey(
+        key: .character("O"), help: "judge: Enter numbers operations in the order they took effect",
+        label: "judge", example: "order b a c"),
+      PanelKey(
+        key: .character("!"), help: "judge: the selected operation fits no valid order",
+        example: "order impossible c"),
+    ],
+    commands: [.order])
+
+  private(set) var checks = HistoryChecks()
+  private(set) var exercise = OrderingExercise()
+  /// The number of the operation under the cursor, or nil until the cursor is moved.
+  var cursor: Int?
+
+  static func availability(in context: ViewContext) -> Availability {
+    let isRelevant =
+      context.lesson == nil || !context.roster.clients.isEmpty || context.lessonPanels.contains(id)
+    return isRelevant && !context.world.schema.requests.isEmpty ? .all : .focusable
+  }
+
+  mutating func refresh(in context: ViewContext) { checks.follow(context.session) }
+
+  // MARK: Drawing
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    pane(in: context, frame.scene, frame.theme, isFocused: isFocused(in: context)).draw(on: &canvas, in: rect)
+  }
+
+  private func pane(in context: ViewContext, _ scene: Scene, _ theme: Theme, isFocused: Bool) -> HistoryPane {
+    var pane = HistoryPane(
+      scene.history, roster: context.roster, now: scene.now, verdict: verdict(in: context),
+      broken: broken(in: context), cursor: operationUnderCursor(in: context)?.number, theme: theme,
+      isFocused: isFocused)
+    pane.invitation = invitation(in: context)
+    pane.isViolated = showsVerdict(in: context) && (checks.isViolated || lostCount(in: context) > 0)
+    pane.order = exercise.shownOrder(in: context)
+    pane.isJudging = exercise.isActive(in: context)
+    return pane
+  }
+
+  /// Returns what an empty history suggests doing.
+  private func invitation(in context: ViewContext) -> String {
+    if context.isBeforeRun { return "Press Space to play." }
+    let isWatching = context.lesson?.stage == .open && context.lesson?.runEnd != nil
+    let canSend =
+      !context.isReplay && !context.world.schema.requests.isEmpty && context.lesson?.refusal(of: "op") == nil
+    return canSend && !isWatching ? "Press i to send one." : ""
+  }
+
+  /// Returns whether the checker's result is shown. It needs every client's history, which no node has.
+  private func showsVerdict(in context: ViewContext) -> Bool {
+    context.viewpoint == nil && !exercise.hidesVerdict(in: context)
+  }
+
+  private func verdict(in context: ViewContext) -> String {
+    guard showsVerdict(in: context) else { return context.viewpoint == nil ? "you judge" : "" }
+    let lost = lostCount(in: context)
+    return lost == 0 ? checks.verdict : "\(lost) acknowledged and lost"
+  }
+
+  private func lostCount(in context: ViewContext) -> Int { context.world.rows(of: "lost_acked")?.count ?? 0 }
+
+  private func broken(in context: ViewContext) -> HistoryChecks.Broken? {
+    showsVerdict(in: context) ? checks.broken : nil
+  }
+
+  func describe(in context: ViewContext) -> [String] {
+    var out = operationLines(in: context)
+    let verdict = verdict(in: context)
+    if !verdict.isEmpty { out.append("Client history: \(verdict).") }
+    if let broken = broken(in: context) { out.append(broken.sentence) }
+    return out
+  }
+
+  private func operationLines(in context: ViewContext) -> [String] {
+    let order = exercise.shownOrder(in: context)
+    let roster = context.roster
+    return context.history.suffix(8).map { operation in
+      let letter = order?.steps[operation.number].map { "\($0.letter): " } ?? ""
+      let words = letter + operation.words.map(\.text).joined(separator: " ")
+      let asked = "\(roster.name(operation.client)) sent at \(clock(operation.invoked))s: \(words)"
+      guard let returned = operation.returned else { return "\(asked); no answer yet." }
+      let value = operation.output.map { $0 == .none ? "" : " \(brief($0))" } ?? ""
+      return "\(asked); \(operation.status.text)\(value) after \(brief(returned - operation.invoked))."
+    }
+  }
+
+  // MARK: Input
+
+  func status(in context: ViewContext) -> PanelStatus {
+    var status = PanelStatus(isPinned: context.lesson?.layout.judge == .learner)
+    let isJudging = exercise.isActive(in: context)
+    status.handlesEnter = isJudging || operationUnderCursor(in: context) != nil
+    if isJudging {
+      let keys = [
+        ("up down", "choose"), ("enter", "next number"), ("!", "no fit"), ("z", "undo"), ("esc", "clear"),
+      ]
+      status.footer = keys + context.hintKey + [("?", "help")]
+    }
+    return status
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .move(let move): return [.pause, moveCursor(by: move.step, in: context)]
+    case .click(let click):
+      let pane = pane(in: context, context.scene, Theme(), isFocused: false)
+      guard let number = context.rect.flatMap({ pane.operation(at: click.point, in: $0) }) else { return [] }
+      return [.status(select(number, in: context))]
+    case .key(.enter): return enter(in: context)
+    case .key(.character("O")): return [.run(.order(.order([])))]
+    case .key(.character("!")):
+      guard let index = judgedIndex(in: context) else { return [.prompt("order impossible ")] }
+      return [.run(.order(.impossible(index)))]
+    case .undo:
+      guard exercise.isActive(in: context), let order = exercise.order, !order.isEmpty else { return nil }
+      return [.run(.order(.order(order.dropLast())))]
+    case .command(.order(let order)): return exercise.submit(order, in: context)
+    case .why: return operationUnderCursor(in: context).map { [.explain(explain($0, in: context))] }
+    case .close:
+      guard let order = exercise.order else { return nil }
+      exercise = OrderingExercise()
+      return [.say(order.isEmpty ? "Automatic checking is back on." : "Cleared your ordering.")]
+    case .pageChanged:
+      exercise = OrderingExercise()
+      cursor = nil
+      return []
+    default: return nil
+    }
+  }
+
+  private mutating func enter(in context: ViewContext) -> [Intent] {
+    if let index = judgedIndex(in: context) {
+      let order = exercise.order ?? []
+      return [.run(.order(.order(order.contains(index) ? order.filter { $0 != index } : order + [index])))]
+    }
+    if exercise.isActive(in: context) { return [.pause, moveCursor(by: 1, in: context)] }
+    guard let index = operationUnderCursor(in: context).flatMap({ lastEvent(of: $0, in: context) }) else {
+      return [.say("Select an operation with up and down first.")]
+    }
+    return [.jump(toEvent: index)]
+  }
+
+  /// Returns the operation under the cursor, unless the run has been rewound to before it.
+  func operationUnderCursor(in context: ViewContext) -> Operation? {
+    guard let cursor, cursor < context.world.operationCount else { return nil }
+    let operation = context.world.operation(cursor)
+    return context.canSee(operation.client) ? operation : nil
+  }
+
+  /// Returns the cursor's index in `OrderJudge.operations` while the learner is ordering them.
+  private func judgedIndex(in context: ViewContext) -> Int? {
+    guard exercise.isActive(in: context), let number = operationUnderCursor(in: context)?.number else {
+      return nil
+    }
+    return OrderJudge(context.world).operations.firstIndex { $0.number == number }
+  }
+
+  /// Moves through the operations as they're listed: the one that breaks consistency first, then by age.
+  private mutating func moveCursor(by step: Int, in context: ViewContext) -> Intent {
+    let isJudging = exercise.isActive(in: context)
+    let stuck = broken(in: context)?.stuck
+    let numbers = context.history.filter { !isJudging || $0.canBeOrdered }.map(\.number)
+    guard let newest = numbers.last else { return .say("No requests yet. Press i to send one.") }
+    let order = (stuck.map { [$0] } ?? []) + numbers.filter { $0 != stuck }
+    guard let current = operationUnderCursor(in: context).flatMap({ order.firstIndex(of: $0.number) }) else {
+      return .status(select(isJudging ? order[0] : stuck ?? newest, in: context))
+    }
+    let next = (current + step).clamped(toLast: order.count - 1)
+    var status = select(order[next], in: context)
+    if next == current { status.text = (step < 0 ? "First: " : "Last: ") + status.text }
+    return .status(status)
+  }
+
+  private mutating func select(_ number: Int, in context: ViewContext) -> StatusLine {
+    cursor = number
+    let operation = context.world.operation(number)
+    if let violation = violation(of: operation, in: context) { return StatusLine(text: violation) }
+    return StatusLine(
+      text: sentence(operation, in: context),
+      hint: exercise.isActive(in: context) ? nil : StatusHint.goesThere)
+  }
+
+  // MARK: Explaining
+
+  /// Describes an operation: `east: read cart=1, sent at 4.600 s, ok from n2 at 4.602 s.`
+  private func sentence(_ operation: Operation, in context: ViewContext) -> String {
+    let client = context.roster.name(operation.client)
+    let node = context.roster.name(operation.node)
+    let asked = "\(client): \(operation.spoken), sent at \(clock(context.localTime(operation.invoked))) s"
+    guard let returned = operation.returned else { return asked + "; no answer yet." }
+    let time = clock(context.localTime(returned))
+    switch operation.status {
+    case .timeout: return asked + "; no answer, timed out at \(time) s."
+    case .unknown: return asked + "; outcome unknown at \(time) s."
+    default: return asked + ", \(operation.status.text) from \(node) at \(time) s."
+    }
+  }
+
+  /// Returns why an operation fits no valid order, or nil if it does fit one.
+  private func violation(of operation: Operation, in context: ViewContext) -> String? {
+    guard let broken = broken(in: context), broken.stuck == operation.number else { return nil }
+    return broken.sentence.capitalisedFirst + "."
+  }
+
+  /// Returns the trace index at which an operation ended, or where it began if it's still pending.
+  private func lastEvent(of operation: Operation, in context: ViewContext) -> Int? {
+    let index = operation.ended ?? operation.begun
+    return index < context.world.traceCount ? index : nil
+  }
+
+  private func explain(_ operation: Operation, in context: ViewContext) -> Explanation {
+    let last = lastEvent(of: operation, in: context)
+    if let violation = violation(of: operation, in: context) {
+      return Explanation(sentence: violation, origin: last.map { .event($0) })
+    }
+    let response = last.flatMap {
+      operation.ended == nil ? nil : answer(endingAt: $0, operation.client, in: context)
+    }
+    let cause = response.map { " That was \(Explainer(context).cause(at: $0))." } ?? ""
+    return Explanation(
+      sentence: sentence(operation, in: context) + cause, origin: (response ?? last).map { .event($0) })
+  }
+
+  /// Returns the trace index at which the client received the message that ended an operation.
+  private func answer(endingAt end: Int, _ client: NodeID, in context: ViewContext) -> Int? {
+    let world = context.world
+    let time = world.traceEvent(end).time
+    for index in stride(from: end - 1, through: max(0, end - 100), by: -1) {
+      let event = world.traceEvent(index)
+      if event.time < time { return nil }
+      if event.node == client, event.kind == .receive { return index }
+    }
+    return nil
+  }
+}

@@ -1,0 +1,116 @@
+import Checkers
+import Engine
+import Lessons
+import Wording
+
+/// The learner's attempt to say in which order the client operations took effect.
+///
+/// Operations are identified by their indices in `OrderJudge.operations`.
+struct OrderingExercise: Sendable {
+  /// The order so far, or nil if the learner hasn't started.
+  private(set) var order: [Int]?
+  /// The operation at which the last claim went wrong.
+  private var mistake: Int?
+  private var isSolved = false
+
+  private func isRequested(in context: ViewContext) -> Bool {
+    order != nil || context.lesson?.layout.judge == .learner
+  }
+
+  /// Returns whether the checker's verdict would give away the answer.
+  func hidesVerdict(in context: ViewContext) -> Bool { !isSolved && isRequested(in: context) }
+
+  /// Returns whether Enter numbers the operations.
+  func isActive(in context: ViewContext) -> Bool {
+    guard context.viewpoint == nil, !context.isReplay else { return false }
+    guard let lesson = context.lesson, lesson.layout.judge == .learner else { return order != nil }
+    return lesson.goal != nil && lesson.stage == .open
+  }
+
+  func shownOrder(in context: ViewContext) -> ShownOrder? {
+    guard context.viewpoint == nil, isRequested(in: context) else { return nil }
+    return ShownOrder(order ?? [], by: OrderJudge(context.world), flawed: mistake)
+  }
+
+  /// Takes a partial order, a complete one, or the claim that none exists. The last two are judged.
+  mutating func submit(_ claim: GivenOrder, in context: ViewContext) -> [Intent] {
+    guard context.viewpoint == nil else {
+      return [.say("One node can't judge this. Press V to leave its view.")]
+    }
+    let judge = OrderJudge(context.world)
+    let count = judge.operations.count
+    guard count > 0 else { return [.say("No reads or writes yet. Press i to send a request.")] }
+    if case .order(let steps) = claim, let unknown = steps.first(where: { $0 >= count }) {
+      return [.say(Self.message(for: .unknown(unknown), judge))]
+    }
+    mistake = nil
+    isSolved = false
+    let reveal: [Intent] = context.rect == nil ? [.pause, .focus(.history)] : [.pause]
+    return reveal + evaluate(claim, judge)
+  }
+
+  private mutating func evaluate(_ claim: GivenOrder, _ judge: OrderJudge) -> [Intent] {
+    if case .order(let steps) = claim {
+      order = steps
+      if steps.isEmpty {
+        return [.say("Which operation took effect first? Select it with the arrows and press Enter.")]
+      }
+      let missing = judge.missing(in: steps)
+      if !missing.isEmpty { return Self.progress(steps, missing: missing, judge).map { [.say($0)] } ?? [] }
+    } else if order == nil {
+      order = []
+    }
+    if let flaw = judge.flaw(of: claim) {
+      let feedback = Intent.say(Self.message(for: flaw, judge))
+      if case .unknown = flaw { return [feedback] }
+      mistake = flaw.operation
+      return [.note(.order(claim)), feedback]
+    }
+    isSolved = true
+    var feedback = "Right: in this order, a single copy would have returned the same results."
+    if case .impossible(let index) = claim {
+      feedback = "Right: there's a valid order without \(GivenOrder.letter(index)), but none with it."
+    }
+    return [.note(.order(claim)), .say(feedback)]
+  }
+
+  /// Describes the last step of a partial order, and lists the operations that remain.
+  private static func progress(_ order: [Int], missing: [Int], _ judge: OrderJudge) -> String? {
+    guard let last = order.last, let value = judge.steps(of: order).values.last else { return nil }
+    let letters = missing.map(GivenOrder.letter)
+    let rest = letters.count == 1 ? "\(letters[0]) has" : "\(letters.joined(separator: ", ")) have"
+    let state = "\(judge.operations[last].key ?? "") is \(text(value))"
+    return "Step \(order.count) is \(GivenOrder.letter(last)), so \(state). \(rest) no number yet."
+  }
+
+  private static func message(for flaw: OrderJudge.Flaw, _ judge: OrderJudge) -> String {
+    let letter = GivenOrder.letter
+    return switch flaw {
+    case .unknown: "The operations are labeled a to \(letter(judge.operations.count - 1)) here."
+    case .refused(let index): "No: \(letter(index)) was refused, so it never took effect."
+    case .missing(let index): "No: \(letter(index)) completed, so it took effect and needs a number."
+    case .reversed(let first, let second):
+      "No: \(letter(first)) finished before \(letter(second)) started, so \(letter(first)) took effect first."
+    case .unread(let index, let value):
+      "No: \(letter(index)) would read \(text(value)) there, but it got "
+        + "\(text(judge.operations[index].output ?? .none))."
+    case .possible: "No: there is a valid order for all the operations. Which one could go first?"
+    case .stillImpossible(let index):
+      "No: there's no valid order either way, with or without \(letter(index))."
+    case .undecided: "There are too many operations to check."
+    }
+  }
+
+  private static func text(_ value: Value) -> String { value == .none ? "nothing" : brief(value) }
+}
+
+extension OrderJudge.Flaw {
+  /// The operation at which an order is wrong.
+  fileprivate var operation: Int? {
+    switch self {
+    case .refused(let index), .missing(let index), .unread(let index, _): index
+    case .reversed(_, let second): second
+    case .unknown, .possible, .stillImpossible, .undecided: nil
+    }
+  }
+}

@@ -1,0 +1,19 @@
+import Lessons
+import TUI
+
+extension TextRows {
+  /// Adds the lines of a reference card or a recap.
+  package mutating func add(_ lines: [ReferenceCard.Line], theme: Theme) {
+    for line in lines {
+      switch line {
+      case .heading(let text):
+        gap()
+        add(text, style: theme.style(.accent).adding(.bold))
+      case .text(""): gap()
+      case .text(let text): add(text)
+      case .item(let text): add(text, lead: [Span("- ", theme.style(.muted))])
+      case .code(let text): add("`\(text)`", lead: [Span("  ")])
+      }
+    }
+  }
+}

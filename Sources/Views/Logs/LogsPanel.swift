@@ -1,0 +1,112 @@
+import Engine
+import TUI
+
+extension PanelID { package static let logs = PanelID("logs") }
+
+/// Every node's log side by side, with a column for each node and a row for each index.
+struct LogsPanel: Panel {
+  static let info = PanelInfo(
+    id: .logs, title: "The logs panel", traits: [.supportsViewpoint, .scrollable],
+    view: ViewInfo(
+      name: "logs", help: "all logs side by side", cycle: { _ in [] }, placement: .stageOnSmallScreens))
+
+  /// The number of rows scrolled back from the end.
+  private var offset = 0
+  private(set) var preferredSize: PreferredSize?
+
+  mutating func refresh(in context: ViewContext) {
+    let isStaged = Self.info.view?.placement.takesStage(on: context.size) == true
+    let columns = 14 * context.roster.nodes.count + 5
+    preferredSize = isStaged ? nil : PreferredSize(size: Size(columns, 9), minimumWidth: 30)
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show:
+      offset = 0
+      return [.say("Every node's log. Scroll with up and down, or press a number to select a node.")]
+    case .move(let move) where move.isVertical:
+      let visibleRows = (context.rect?.height ?? 0) - 3
+      let count = NodeLogs(context.world, seenBy: context.viewpoint).count
+      offset = (offset - move.step).clamped(toLast: count - visibleRows)
+      return []
+    default: return nil
+    }
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    let logs = NodeLogs(context.world, seenBy: context.viewpoint)
+    let scene = frame.scene
+    let theme = frame.theme
+    let room = rect.inset(by: 1)
+    let rows = max(0, room.height - 1)
+    let count = logs.count
+    let end = max(min(rows, count), count - offset)
+    let shown = max(0, end - rows)..<end
+    var border = theme.frame(
+      "Logs", right: shown.count < count ? "\(shown.lowerBound + 1) to \(end) of \(count)" : "",
+      note: "┃ committed · ≠ differs", isFocused: isFocused(in: context))
+    border.rightNote = Self.answers(in: scene)
+    border.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+    canvas.clipped(to: room) { canvas in
+      if count == 0 { canvas.write("No entries.", at: Point(room.x + 1, room.y + 1)) }
+      for (row, place) in shown.enumerated() {
+        let differ = logs.differ(at: place + 1)
+        let style = theme.style(differ ? .waiting : .muted)
+        canvas.write("\(differ ? "≠" : " ")\(place + 1)", at: Point(room.x, room.y + 1 + row), style: style)
+      }
+      let nodes = scene.nodes.filter { !$0.isClient }
+      let start = room.x + "\(count)".columns + 2
+      let width = min(24, max(5, (room.maxX - start) / max(1, nodes.count)))
+      // Where not all of them have room, the selected one has.
+      let most = max(1, (room.maxX - start) / width)
+      let selected = context.selection?.node
+      let first = max(0, (nodes.firstIndex { $0.id == selected } ?? 0) - most + 1)
+      var side: Int?
+      for (place, node) in nodes.dropFirst(first).prefix(most).enumerated() {
+        let column = Rect(x: start + place * width, y: room.y, width: width - 2, height: room.height)
+        let own = scene.sides.firstIndex { $0.contains(node.id) }
+        if place > 0, own != side {
+          let wall = Cell(theme.glyph(.wall), theme.style(.bad))
+          canvas.fill(Rect(x: column.x - 2, y: room.y, width: 1, height: room.height), with: wall)
+        }
+        side = own
+        LogColumn(node: node, logs: logs, shown: shown, isSelected: node.id == selected, frame: frame)
+          .draw(on: &canvas, in: column)
+      }
+    }
+    theme.settle(&canvas, in: rect)
+  }
+  /// `west waits · east ok`: what each client was told last.
+  private static func answers(in scene: Scene) -> String {
+    let answers = Dictionary(scene.history.map { ($0.client, $0.status) }) { $1 }
+    return scene.nodes.compactMap { node in
+      answers[node.id].map { "\(node.name) \($0 == .pending ? "waits" : $0.text)" }
+    }.joined(separator: " · ")
+  }
+}
+
+/// How a node is, and below that its entries.
+private struct LogColumn {
+  let node: NodeView
+  let logs: NodeLogs
+  let shown: Range<Int>
+  let isSelected: Bool
+  let frame: PanelFrame
+
+  func draw(on canvas: inout Canvas, in rect: Rect) {
+    let theme = frame.theme
+    let identity = theme.palette.identity(frame.scene.identity(node.id))
+    let style = node.condition == .up ? identity : theme.style(node.condition == .down ? .bad : .waiting)
+    let name = Span(node.name, isSelected ? theme.style(.selection) : style.adding(.bold))
+    let states = [" \(node.badge) \(frame.scene.epochLabel(node) ?? "")", " \(node.badge)"]
+    let state = states.first { node.name.columns + $0.columns < rect.width } ?? ""
+    canvas.write([name, Span(state, style)], at: Point(rect.x + 1, rect.y), width: rect.width - 1)
+    for (row, place) in shown.enumerated() {
+      guard let entry = logs[node.name, place + 1] else { continue }
+      let mark = Span(entry.isCommitted ? "┃" : " ", theme.style(.good))
+      let text = Span(entry.text(width: rect.width - 1), entry.term.map(theme.palette.identity) ?? .plain)
+      canvas.write([mark, text], at: Point(rect.x, rect.y + 1 + row), width: rect.width)
+    }
+  }
+}

@@ -1,0 +1,162 @@
+import Engine
+import Lessons
+import TUI
+import Wording
+
+extension PanelID { static let matrix = PanelID("matrix") }
+
+/// Any of the system's tables, as a grid.
+struct MatrixPanel: Panel {
+  static let info = PanelInfo(
+    id: .matrix, title: "The matrix", traits: .scrollable,
+    view: ViewInfo(
+      name: "matrix", help: "one of the system's tables, as a grid", exampleArgument: "ops",
+      parseArgument: parseArgument, cycle: { _ in [] }))
+
+  /// A table's rows at one moment. Reading them can scan the whole run, which is too slow for every frame.
+  private struct Cache: Sendable {
+    let table: String
+    let generation: Int
+    let events: Int
+    let now: Instant
+    let rows: [[Value]]
+  }
+
+  /// A table with more rows than this isn't read again until playback pauses.
+  private static let liveRowLimit = 2_000
+
+  /// The name of the table, or nil for the lesson's choice. The fallback is the last table, because a
+  /// system's own tables come after the built-in ones.
+  private var name: String?
+  /// The number of rows scrolled off the top.
+  private var offset = 0
+  private var cache: Cache?
+  private(set) var preferredSize: PreferredSize? = PreferredSize(size: Size(32, 8), minimumWidth: 22)
+
+  private func table(in context: ViewContext) -> TableSchema? {
+    let tables = context.world.schema.tables
+    let name = name ?? context.lessonArgument(for: Self.id)
+    return tables.first { $0.name == name } ?? tables.last
+  }
+
+  private mutating func read(_ table: TableSchema, in context: ViewContext) {
+    let session = context.session
+    let events = session.world.eventCount
+    if let cache, cache.table == table.name, cache.generation == session.generation {
+      if cache.events == events, cache.now == session.now { return }
+      if context.isPlaying, cache.rows.count > Self.liveRowLimit { return }
+    }
+    cache = Cache(
+      table: table.name, generation: session.generation, events: events, now: session.now,
+      rows: session.world.rows(of: table.name) ?? [])
+  }
+
+  private func rows(of table: TableSchema, in context: ViewContext) -> [[Value]] {
+    if let cache, cache.table == table.name { return cache.rows }
+    return context.world.rows(of: table.name) ?? []
+  }
+
+  /// Returns a screenful of rows from the scroll position on, and the total number of rows.
+  private func grid(_ table: TableSchema, in context: ViewContext, width: Int) -> (grid: RunGrid, count: Int)
+  {
+    let all = rows(of: table, in: context)
+    let rows = all.dropFirst(offset).prefix(max(200, context.size.height)).map { values in
+      RunTable.Row(
+        name: values.first.map(RunGrid.cell) ?? "", values: values.dropFirst().map(Self.short),
+        isPresent: false)
+    }
+    let names = table.fields.map(\.name)
+    let grid = RunGrid(names.first ?? "", columns: Array(names.dropFirst()), rows: rows, width: width)
+    return (grid, all.count)
+  }
+
+  /// Replaces a list with its length.
+  private static func short(_ value: Value) -> Value {
+    if case .list(let items) = value { .int(items.count) } else { value }
+  }
+
+  mutating func refresh(in context: ViewContext) {
+    guard isOpen(in: context), let table = table(in: context) else { return }
+    read(table, in: context)
+    // During playback the panel only grows, so that its neighbors don't jitter.
+    let least = context.isPlaying ? preferredSize?.size ?? Size(0, 0) : Size(0, 0)
+    offset = offset.clamped(toLast: rows(of: table, in: context).count - 1)
+    let (grid, count) = grid(table, in: context, width: .max)
+    preferredSize = PreferredSize(
+      size: Size(max(least.width, grid.width + 4), context.isPlaying ? least.height : min(count, 9) + 3),
+      minimumWidth: min(grid.width + 4, 22))
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    guard !rect.isEmpty, let table = table(in: context) else { return }
+    let theme = frame.theme
+    let isFocused = self.isFocused(in: context)
+    canvas.clipped(to: rect) { canvas in
+      let room = rect.inset(by: 1)
+      let width = max(0, room.width - 2)
+      let (grid, count) = grid(table, in: context, width: width)
+      theme.frame(
+        "Table \(table.name)", right: "\(count)",
+        note: isFocused ? "left right change table" : "", isFocused: isFocused
+      ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+      let seen = 0..<max(0, min(room.height, count - offset))
+      let lines = count == 0 ? ["No rows yet."] : [grid.line(of: nil)] + seen.map { grid.line(of: $0) }
+      for (index, line) in lines.prefix(room.height).enumerated() {
+        let style = index == 0 ? theme.style(.muted) : .plain
+        canvas.write(line.fitted(to: width), at: Point(room.x + 1, room.y + index), style: style)
+      }
+      theme.settle(&canvas, in: rect)
+    }
+  }
+
+  func describe(in context: ViewContext) -> [String] {
+    guard isOpen(in: context), let table = table(in: context) else { return [] }
+    let all = context.world.rows(of: table.name) ?? []
+    let rows = all.suffix(20).map { row in
+      // A row without a name continues the one above it.
+      if row.first == .text("") { return row.map(RunGrid.cell).joined() }
+      let cells = zip(table.fields, row).filter { $1 != .text("") }.map { "\($0.name) \(RunGrid.cell($1))" }
+      return "- " + cells.joined(separator: ", ")
+    }
+    return ["Table \(table.name)" + (all.count > rows.count ? ", the last of \(all.count) rows:" : ":")]
+      + rows
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show(let argument): return show(argument, in: context)
+    case .move(let direction): return move(direction, in: context)
+    case .pageChanged:
+      name = nil
+      offset = 0
+      return []
+    default: return nil
+    }
+  }
+
+  private static func parseArgument(_ reader: inout TokenReader) throws(Diagnostic) -> String {
+    reader.offer(.table)
+    return reader.isAtEnd ? "" : try reader.name("a table such as ops").text
+  }
+
+  private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
+    let names = context.world.schema.tables.map(\.name)
+    if !argument.isEmpty, !names.contains(argument) {
+      return [.say(unknownName("No table", argument, among: names))]
+    }
+    if !argument.isEmpty { name = argument }
+    offset = 0
+    return [.say(table(in: context).map { "\($0.name): \($0.sentence)" } ?? "This system has no tables.")]
+  }
+
+  /// Scrolls vertically, or switches to the neighboring table.
+  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+    guard let table = table(in: context) else { return [] }
+    if move.isVertical {
+      offset = (offset + move.step).clamped(toLast: rows(of: table, in: context).count - 1)
+      return []
+    }
+    guard let next = context.world.schema.tables.cycle(from: table, by: move.step) else { return [] }
+    return show(next.name, in: context)
+  }
+}

@@ -1,0 +1,41 @@
+// Cursors and scroll offsets move through these functions. Any list on screen can be empty, or can shrink
+// between two keys when the run is rewound, so none of them assumes that an index is still valid.
+
+extension Int {
+  /// Returns the nearest value from 0 through `last`, or 0 if `last` is negative, as it is for an empty list.
+  package func clamped(toLast last: Int) -> Int { Swift.max(0, Swift.min(self, last)) }
+}
+
+extension Range<Int> {
+  /// Returns the index `step` places from `current`, wrapping around at both ends; nil for an empty range.
+  ///
+  /// Without a current index, a step forward lands on the first index and a step back on the last.
+  package func cycle(from current: Int?, by step: Int) -> Int? {
+    guard !isEmpty else { return nil }
+    guard let current else { return step < 0 ? last : first }
+    let offset = (current - lowerBound + step) % count
+    return lowerBound + (offset + count) % count
+  }
+}
+
+extension Array {
+  /// The element at an index; nil if the index is out of bounds.
+  package subscript(ifPresent index: Int) -> Element? { indices.contains(index) ? self[index] : nil }
+}
+
+extension Array where Element: Equatable {
+  /// Returns the element `step` places from `current`, wrapping around at both ends; nil for an empty array.
+  ///
+  /// If `current` isn't in the array, a step forward lands on the first element and a step back on the last.
+  package func cycle(from current: Element?, by step: Int) -> Element? {
+    indices.cycle(from: current.flatMap(firstIndex), by: step).map { self[$0] }
+  }
+}
+
+extension Array where Element: Hashable {
+  /// Returns the elements in order, keeping only the first occurrence of each.
+  func uniqued() -> [Element] {
+    var seen: Set<Element> = []
+    return filter { seen.insert($0).inserted }
+  }
+}

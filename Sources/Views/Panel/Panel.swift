@@ -1,0 +1,97 @@
+import TUI
+
+/// A part of the screen that shows one aspect of a run.
+///
+/// A panel owns its cursor and its caches, and nothing else. It reads the run from a `ViewContext` and asks
+/// for changes by returning intents. Only `info` and `draw` have no default. To add a panel, give it a folder
+/// and list it in `PanelCatalog.swift`.
+protocol Panel: Sendable {
+  static var info: PanelInfo { get }
+
+  init()
+
+  /// Returns whether the panel can be shown or focused. By default it can once `view` or a lesson opens it.
+  static func availability(in context: ViewContext) -> Availability
+
+  /// The space that the panel wants next to the cluster, or nil to leave that to the layout.
+  var preferredSize: PreferredSize? { get }
+
+  /// Updates the panel's caches. This is called after every change to the run or the screen.
+  mutating func refresh(in context: ViewContext)
+
+  /// Returns whether `refresh` stopped early to keep the screen responsive, and should be called again.
+  func isLoading(in context: ViewContext) -> Bool
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame)
+
+  /// Returns the panel's content as lines of text, for plain mode.
+  func describe(in context: ViewContext) -> [String]
+
+  /// Returns what the footer, the status line and the keyboard need to know about the panel right now.
+  func status(in context: ViewContext) -> PanelStatus
+
+  /// Handles an event. Returns the changes to make to the run, or nil to get the event's default behavior.
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]?
+}
+
+extension Panel {
+  static func availability(in context: ViewContext) -> Availability { context.isRequested(id) ? .all : [] }
+  var preferredSize: PreferredSize? { nil }
+  mutating func refresh(in context: ViewContext) {}
+  func isLoading(in context: ViewContext) -> Bool { false }
+  func describe(in context: ViewContext) -> [String] { [] }
+  func status(in context: ViewContext) -> PanelStatus { PanelStatus() }
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? { nil }
+
+  static var id: PanelID { info.id }
+  func isOpen(in context: ViewContext) -> Bool { Self.availability(in: context).contains(.open) }
+  func isFocused(in context: ViewContext) -> Bool { context.focus == Self.id }
+}
+
+/// The ways in which a panel is currently available.
+struct Availability: OptionSet {
+  let rawValue: Int
+
+  /// The layout gives the panel a place if there's room.
+  static let open = Availability(rawValue: 1 << 0)
+  /// Tab stops at the panel.
+  static let focusable = Availability(rawValue: 1 << 1)
+  static let all: Availability = [.open, .focusable]
+}
+
+/// The space that a panel wants, in cells, including its border.
+struct PreferredSize: Equatable, Sendable {
+  var size: Size
+  /// The narrowest width at which the content is still readable.
+  var minimumWidth: Int
+}
+
+/// What all panels share while one frame is drawn.
+package struct PanelFrame {
+  /// The cluster, limited to what the viewpoint knows.
+  package let scene: Scene
+  package let theme: Theme
+  let cache: DiagramCache
+
+  package init(scene: Scene, theme: Theme, cache: DiagramCache) {
+    self.scene = scene
+    self.theme = theme
+    self.cache = cache
+  }
+}
+
+/// The part of a panel's state that matters to the rest of the screen.
+package struct PanelStatus {
+  /// A more specific title than `PanelInfo.title`.
+  var title: String?
+  /// Keys that replace the footer's usual ones while the panel has focus.
+  package var footer: [(key: String, label: String)]?
+  /// Whether Enter acts on something in the panel. Otherwise it advances the lesson.
+  package var handlesEnter = false
+  /// If set, the panel takes focus when it's the learner's turn, and the status line shows this sentence.
+  package var invitation: String?
+  /// The argument of the `view` command that reproduces what the panel shows, for the `v` cycle.
+  var viewArgument = ""
+  /// Whether Esc leaves the panel on the stage.
+  package var isPinned = false
+}

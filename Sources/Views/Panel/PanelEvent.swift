@@ -1,0 +1,107 @@
+import Checkers
+import Conditions
+import Engine
+import TUI
+
+/// Input for a panel. Where a case has a default, it applies if the panel returns nil.
+package enum PanelEvent: Sendable {
+  /// An arrow key. By default, it moves the selection in the cluster.
+  case move(Move)
+  /// One of `PanelInfo.keys`.
+  case key(Key)
+  /// A number key. By default, it answers the lesson's question or selects a node.
+  case digit(Int)
+  /// The undo key. By default, it undoes the last action in the run.
+  case undo
+  /// Esc. By default, it returns the stage to the cluster.
+  case close
+  case click(Click)
+  /// The mouse wheel: 1 for down, -1 for up.
+  case scroll(Int)
+  /// A search for `ViewContext.searchText`, where `step` is 1 for the next match and -1 for the previous one.
+  case find(step: Int, isNewSearch: Bool)
+  /// The learner asked why. By default, the selection is explained.
+  case why
+  /// One of `PanelInfo.commands`.
+  case command(PanelCommand)
+  /// The panel took the stage. By default, the status line shows its title.
+  case show(argument: String)
+  /// The lesson turned to another page.
+  case pageChanged
+  /// The learner wants to continue. The lesson advances unless the panel has more of the page to show.
+  case advance
+  case hintRevealed
+  case stampsChanged(Stamps)
+
+  /// Whether the event acts on the panel's content, so that the content has to be visible.
+  var needsContent: Bool {
+    switch self {
+    case .move, .key, .digit, .undo, .click, .scroll, .find, .why: true
+    case .close, .command, .show, .pageChanged, .advance, .hintRevealed, .stampsChanged: false
+    }
+  }
+}
+
+/// The direction of an arrow key.
+package enum Move: Hashable, Sendable {
+  case left, right, up, down
+
+  /// 1 for right and down, -1 for left and up.
+  package var step: Int { self == .right || self == .down ? 1 : -1 }
+  package var isVertical: Bool { self == .up || self == .down }
+}
+
+/// A mouse click, with whatever the cluster has drawn at that point.
+package struct Click: Sendable {
+  let point: Point
+  let target: Selection?
+  let loss: Loss?
+
+  package init(at point: Point, target: Selection? = nil, loss: Loss? = nil) {
+    self.point = point
+    self.target = target
+    self.loss = loss
+  }
+}
+
+/// A command that a panel carries out.
+package enum PanelCommand: Hashable, Sendable {
+  /// A change to how much time one cell of the space-time diagram covers.
+  package enum Scale: String, CaseIterable, Sendable { case finer, coarser, usual }
+
+  case scale(Scale)
+  /// Claims how the two picked events are ordered.
+  case label(CausalOrder)
+  /// Claims how two named events are ordered.
+  case labelEvents(EventLabel)
+  /// Claims the order in which client operations took effect. An empty order starts judging.
+  case order(GivenOrder)
+  /// Draws a snapshot, or with nil, moves its line to the selected event.
+  case snapshot(GlobalSnapshot?)
+  case filter(EventFilter)
+
+  package var verb: ViewVerb {
+    switch self {
+    case .scale: .scale
+    case .label, .labelEvents: .label
+    case .order: .order
+    case .snapshot: .snapshot
+    case .filter: .filter
+    }
+  }
+
+  /// The text after the command's name.
+  package var arguments: String {
+    switch self {
+    case .scale(let scale): scale.rawValue
+    case .label(let order): order.rawValue
+    case .labelEvents(let label): label.text
+    case .order(let order): order.text
+    case .snapshot(let snapshot): snapshot?.text ?? ""
+    case .filter(let filter): filter.words
+    }
+  }
+
+  /// The panel that carries out the command.
+  package var panel: PanelID? { PanelInfo.all.first { $0.commands.contains(verb) }?.id }
+}

@@ -1,0 +1,138 @@
+import Conditions
+import Engine
+import TUI
+
+/// The identifier of a panel or a bar.
+package struct PanelID: Hashable, Sendable {
+  package let rawValue: String
+  init(_ rawValue: String) { self.rawValue = rawValue }
+
+  // Bars have a place in the layout, but they aren't panels and never get focus.
+  package static let title = PanelID("title")
+  package static let status = PanelID("status")
+  package static let footer = PanelID("footer")
+  package static let bars: [PanelID] = [.title, .status, .footer]
+
+  /// All panels and bars, in drawing order.
+  package static let allCases = PanelInfo.all.map(\.id) + bars
+
+  /// Looks up a panel by its identifier or one of its aliases.
+  package init?(named name: String) {
+    guard let panel = Self.byName[name] else { return nil }
+    self = panel
+  }
+
+  /// The panel's description, or nil for a bar.
+  package var info: PanelInfo? { index.map { PanelInfo.all[$0] } }
+  /// The panel's position in `panelTypes`, or nil for a bar.
+  var index: Int? { Self.indices[self] }
+
+  private static let indices = Dictionary(uniqueKeysWithValues: zip(PanelInfo.all.map(\.id), 0...))
+  private static let byName = Dictionary(
+    uniqueKeysWithValues: PanelInfo.all.flatMap { info in
+      ([info.id.rawValue] + info.aliases).map { ($0, info.id) }
+    })
+}
+
+/// The fixed facts about a panel, from which its commands, keys and help are derived.
+package struct PanelInfo: Sendable {
+  package let id: PanelID
+  /// The panel's name at the start of a sentence, such as "The bar chart".
+  let title: String
+  /// Other names that lessons and `focus` accept.
+  var aliases: [String] = []
+  package var traits: Traits = []
+  /// How the panel takes the stage, or nil if it never does.
+  package var view: ViewInfo?
+  /// The keys that arrive as `PanelEvent.key` while the panel has focus.
+  package var keys: [PanelKey] = []
+  /// The commands that arrive as `PanelEvent.command`, whichever panel has focus.
+  var commands: [ViewVerb] = []
+
+  package static let all = panelTypes.map { $0.info }
+
+  package struct Traits: OptionSet, Sendable {
+    package let rawValue: Int
+    package init(rawValue: Int) { self.rawValue = rawValue }
+
+    /// The panel stays visible in a node's view, because it shows only what that node could know, or nothing
+    /// about the run. Any other panel is replaced by a placeholder.
+    static let supportsViewpoint = Traits(rawValue: 1 << 0)
+    /// Tab reaches the panel before the ones that the lesson opens.
+    static let primary = Traits(rawValue: 1 << 1)
+    /// `/` searches this panel instead of the events.
+    package static let searchable = Traits(rawValue: 1 << 2)
+    /// The mouse wheel moves the panel's cursor instead of the playhead.
+    package static let scrollable = Traits(rawValue: 1 << 3)
+    /// A click doesn't focus the panel, and dragging repeats the click.
+    package static let draggable = Traits(rawValue: 1 << 4)
+    /// The footer lists the panel's keys after the playback keys.
+    package static let secondaryKeys = Traits(rawValue: 1 << 5)
+  }
+}
+
+/// How a panel takes the stage, which is the large area where the cluster normally is.
+package struct ViewInfo: Sendable {
+  /// The name in `view NAME`.
+  package let name: String
+  /// The command's line in the help, or nil to leave it out.
+  package var help: String?
+  /// A typical argument, for the help.
+  package var exampleArgument = ""
+  /// Parses the optional argument after the name, which arrives in `PanelEvent.show`.
+  package var parseArgument: (@Sendable (inout TokenReader) throws(Diagnostic) -> String)?
+  /// Returns the arguments that `v` steps through. The default is one stop with no argument.
+  var cycle: @Sendable (ViewContext) -> [String] = { _ in [""] }
+  var placement = Placement.besideCluster
+
+  /// Where the panel goes when a lesson opens it.
+  enum Placement {
+    case besideCluster
+    case stage
+    case stageOnSmallScreens
+
+    func takesStage(on size: Size) -> Bool {
+      switch self {
+      case .besideCluster: false
+      case .stage: true
+      case .stageOnSmallScreens: size.width < 100 && size.height < 32
+      }
+    }
+  }
+}
+
+/// A key that works only in one panel.
+package struct PanelKey: Sendable {
+  package let key: Key
+  package let help: String
+  /// A word or two for the footer, or nil to leave the key out of it.
+  package var label: String?
+  /// A command that does the same as the key, for the help.
+  package var example = ""
+  /// Why the key is unavailable whenever the panel doesn't handle it, such as "needs a selected node".
+  package var requirement: String?
+}
+
+/// A panel on the stage, as the `view` command names it.
+package struct StagedView: Hashable, Sendable {
+  package let panel: PanelID
+  package var argument = ""
+
+  package static let cluster = StagedView(panel: .diagram)
+  package static let spaceTime = StagedView(panel: .spaceTime)
+
+  /// The text after `view`.
+  package var text: String { (panel.info?.view?.name ?? "") + (argument.isEmpty ? "" : " \(argument)") }
+}
+
+extension StagedView {
+  /// Parses the text after `view`.
+  package init(_ reader: inout TokenReader) throws(Diagnostic) {
+    let name = try reader.choice(of: PanelInfo.all.compactMap { $0.view?.name })
+    guard let info = PanelInfo.all.first(where: { $0.view?.name == name }) else {
+      throw reader.unexpected("a view")
+    }
+    self.init(panel: info.id)
+    if let parse = info.view?.parseArgument { argument = try parse(&reader) }
+  }
+}

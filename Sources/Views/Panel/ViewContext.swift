@@ -1,0 +1,118 @@
+import Engine
+import Lessons
+import Sessions
+import TUI
+
+/// Everything that a panel may read: the run, the lesson and the state of the screen.
+///
+/// A context is cheap to make because it shares storage with the session. For the same reason, don't keep one
+/// while the session changes, or the whole trace gets copied.
+///
+/// `world` and `session` know everything. A panel that supports a viewpoint reads `scene`, `now`, `history`,
+/// `localTime` and `canSee` instead, which are limited to what that node knows.
+package struct ViewContext {
+  let session: Session
+  let lesson: LessonRun?
+  let size: Size
+  let progress: any ProgressReporting
+  package var focus: PanelID
+  let stage: PanelID
+  private let isSpaceTimeDismissed: Bool
+  /// The panels that the lesson opens besides the cluster, most important first.
+  package let lessonPanels: [PanelID]
+  /// Where the panel that's handling an event is on the screen, or nil if it isn't visible.
+  var rect: Rect?
+
+  package var selection: Selection?
+  /// The node whose knowledge limits what's shown, or nil to show everything.
+  package var viewpoint: NodeID?
+  package var isPlaying = false
+  package var isReplay = false
+  /// Whether the page has a scripted run that hasn't started yet.
+  package var isBeforeRun = false
+  /// Whether the page's run has reached its end and can't be played any further.
+  package var isAtPlayEnd = false
+  package var searchText = ""
+  /// The status line, or nil while an overlay covers it.
+  package var status: StatusLine?
+  /// Each endpoint's side, 0 or 1, while a partition is being edited.
+  package var partitionSides: [NodeID: Int]?
+  package var nextLessonTitle: String?
+  /// The errors in the lesson file that an author is editing, or nil outside author mode.
+  package var authoringProblems: [String]?
+
+  package init(
+    session: Session, lesson: LessonRun?, workspace: Workspace, size: Size, progress: any ProgressReporting
+  ) {
+    self.session = session
+    self.lesson = lesson
+    self.size = size
+    self.progress = progress
+    focus = workspace.focus
+    stage = workspace.stage
+    isSpaceTimeDismissed = workspace.isSpaceTimeDismissed
+    lessonPanels = (lesson?.layout.panels ?? []).compactMap(PanelID.init(named:)).filter { $0 != .diagram }
+      .uniqued()
+  }
+
+  var world: any World { session.world }
+  var roster: Roster { session.world.roster }
+  var text: CommandText { session.text }
+
+  // MARK: The viewpoint
+
+  /// The cluster as the viewpoint knows it. This is built on every access, so draw with `PanelFrame.scene`.
+  package var scene: Scene { viewpoint.map { Scene(world, seenBy: $0) } ?? Scene(world) }
+  /// The current time on the viewpoint's clock.
+  package var now: Instant { viewpoint.map { world.node($0).clock } ?? session.now }
+  /// The viewpoint's clock, or nil where times are true times.
+  var localClock: OwnClock? { viewpoint.map { OwnClock(of: $0, in: world) } }
+  /// The client operations that the viewpoint knows about.
+  var history: [Operation] { world.history.filter { canSee($0.client) } }
+
+  /// Converts a true time to what the viewpoint's clock showed at that moment.
+  package func localTime(_ instant: Instant) -> Instant { localClock?.reading(at: instant) ?? instant }
+
+  /// Returns whether the viewpoint knows a node's state and events.
+  func canSee(_ node: NodeID?) -> Bool { viewpoint == nil || viewpoint == node }
+
+  // MARK: The screen
+
+  /// The picture of the run that gets focus after something is selected.
+  package var home: PanelID { focus == .spaceTime && showsSpaceTime ? .spaceTime : stage }
+
+  /// Whether the space-time diagram is visible. In free play, it opens by itself if there's room.
+  package var showsSpaceTime: Bool {
+    stage == .spaceTime || lesson == nil && !isSpaceTimeDismissed && stage == .diagram && fitsBothDiagrams
+  }
+
+  /// Whether the cluster and the space-time diagram fit on the screen together.
+  package var fitsBothDiagrams: Bool { ScreenLayout.holdsBoth(size, hasLesson: lesson != nil) }
+
+  /// The number of rows that Page Up and Page Down move in the panel that's handling an event.
+  var pageHeight: Int { max(1, (rect?.height ?? 10) - 3) }
+
+  /// Returns whether the learner or the lesson has opened a panel.
+  func isRequested(_ panel: PanelID) -> Bool { stage == panel || lessonPanels.contains(panel) }
+
+  // MARK: The lesson
+
+  /// Returns the words after a panel's name in the lesson's `panel:` line.
+  func lessonArgument(for panel: PanelID) -> String? { lesson?.layout.subjects[panel.rawValue] }
+
+  /// Whether the lesson is still waiting for the current run to end.
+  var isRunUndecided: Bool {
+    guard let lesson, lesson.stage == .open else { return false }
+    return lesson.runEnd.map { session.now < $0 } ?? lesson.hasOwnRun
+  }
+
+  /// The footer's entry for the hint key, if the page has hints.
+  var hintKey: [(key: String, label: String)] { lesson?.page.hints.isEmpty == false ? [("H", "hint")] : [] }
+}
+
+/// Receives progress from a slow search, and can cancel it.
+package protocol ProgressReporting: Sendable {
+  func begin(_ title: String)
+  /// Records the completed fraction, from 0 to 1. Returns false if the work has been canceled.
+  func report(_ fraction: Double) -> Bool
+}

@@ -1,0 +1,161 @@
+import Engine
+import Lessons
+import Sessions
+import TUI
+import Wording
+
+extension PanelID { static let runs = PanelID("runs") }
+
+/// A table that compares the bookmarked runs with the current one.
+struct RunsPanel: Panel {
+  static let info = PanelInfo(
+    id: .runs, title: "The table of runs", traits: .scrollable, view: ViewInfo(name: "runs"),
+    keys: [
+      PanelKey(
+        key: .enter, help: "compare the selected run with the current one", label: "compare",
+        example: "compare alone majority")
+    ])
+
+  /// The table's rows at one moment. Computing them scans the whole run, which is too slow for every frame.
+  private struct Cache: Sendable {
+    let generation: Int
+    let events: Int
+    let now: Instant
+    let bookmarks: [String]
+    let rows: [RunTable.Row]
+    func isValid(for session: Session) -> Bool {
+      generation == session.generation && events == session.world.eventCount && now == session.now
+        && bookmarks == session.bookmarks.map(\.name)
+    }
+  }
+
+  /// The most commands that are listed below the table.
+  private static let commandLimit = 60
+
+  private var table = RunTable()
+  private var cache: Cache?
+  /// The row under the cursor, or nil for the current run.
+  private(set) var selected: Int?
+  /// This doesn't change during playback, so that the layout holds still.
+  private(set) var preferredSize: PreferredSize? = PreferredSize(size: Size(24, 5), minimumWidth: 22)
+
+  private func tableRows(of session: Session) -> [RunTable.Row] {
+    cache.flatMap { $0.isValid(for: session) ? $0.rows : nil } ?? table.rows(of: session)
+  }
+
+  private func selectedRow(_ rows: [RunTable.Row]) -> Int {
+    (selected ?? rows.firstIndex(where: \.isPresent) ?? 0).clamped(toLast: rows.count - 1)
+  }
+
+  /// Evaluates the lesson's columns, or the default ones, for any runs that were bookmarked since last time.
+  mutating func refresh(in context: ViewContext) {
+    let asked = context.lesson?.columns ?? []
+    // Skip the work unless the table is visible or the lesson defines columns for it.
+    guard !asked.isEmpty || isFocused(in: context) || isOpen(in: context) else { return }
+    let usual = table.columns.isEmpty ? RunColumn.usual(of: context.world) : table.columns
+    table.follow(context.session, columns: asked.isEmpty ? usual : asked)
+    if isOpen(in: context), cache?.isValid(for: context.session) != true {
+      let session = context.session
+      cache = Cache(
+        generation: session.generation, events: session.world.eventCount, now: session.now,
+        bookmarks: session.bookmarks.map(\.name), rows: table.rows(of: session))
+    }
+    guard !context.isPlaying, isOpen(in: context) else { return }
+    let pane = pane(in: context, Theme())
+    preferredSize = PreferredSize(size: pane.wanted, minimumWidth: pane.leastWidth)
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    pane(in: context, frame.theme, isFocused: isFocused(in: context)).draw(on: &canvas, in: rect)
+  }
+
+  func pane(in context: ViewContext, _ theme: Theme, isFocused: Bool = false) -> RunsPane {
+    let rows = tableRows(of: context.session)
+    let selected = selectedRow(rows)
+    var pane = RunsPane(
+      columns: table.columns.map(\.name), rows: context.isRunUndecided ? rows.map(undecided) : rows,
+      selected: selected, theme: theme, isFocused: isFocused)
+    if rows.indices.contains(selected) { pane.about = about(rows[selected], in: context) }
+    return pane
+  }
+
+  /// Replaces the current run's yes-or-no values with question marks, because they can still change.
+  private func undecided(_ row: RunTable.Row) -> RunTable.Row {
+    guard row.isPresent else { return row }
+    var row = row
+    row.values = row.values.map { if case .bool = $0 { .text("?") } else { $0 } }
+    return row
+  }
+
+  /// Lists a run's commands under a heading such as `alone: 5.000 s, 3 commands`, and marks the ones that
+  /// differ from the current run.
+  private func about(_ row: RunTable.Row, in context: ViewContext) -> [String] {
+    let session = context.session
+    guard let run = row.isPresent ? session.run : session.bookmark(named: row.name) else { return [] }
+    let mine = session.run.scenario.script + session.run.commands
+    let commands = run.scenario.script + run.commands
+    let count = commands.count == 1 ? "1 command" : "\(commands.count) commands"
+    let end = row.isPresent ? session.end : run.end.instant
+    func line(_ command: Timed<Command>, _ mark: String) -> String {
+      let time = clock(command.position.instant)
+      return mark + String(repeating: " ", count: max(0, 8 - time.columns)) + time + "  "
+        + context.text.print(command.content)
+    }
+    let all = commands.suffix(Self.commandLimit).map { command in
+      line(command, row.isPresent || mine.contains(command) ? " " : "≠")
+    }
+    let others = row.isPresent ? [] : mine.suffix(Self.commandLimit).filter { !commands.contains($0) }
+    let rest = others.isEmpty ? [] : ["Only in \(session.name), the current run:"]
+    return ["\(row.name): \(clock(end)) s, \(count)"] + all + rest
+      + others.map { line($0, "≠") }
+  }
+
+  func describe(in context: ViewContext) -> [String] {
+    guard !table.columns.isEmpty else { return [] }
+    let pane = pane(in: context, Theme())
+    return ["Runs:"]
+      + pane.rows.map { row in
+        let said = zip(pane.columns, row.values).map { "\($0) \(RunGrid.cell($1))" }
+        return "- \(row.name)\(row.isPresent ? " (now)" : ""): \(said.joined(separator: ", "))"
+      }
+  }
+
+  func status(in context: ViewContext) -> PanelStatus { PanelStatus(handlesEnter: selected != nil) }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show: return [.say("Your runs. Select one with up and down, then press Enter to compare it.")]
+    case .move(let move) where move.isVertical:
+      let current = selectedRow(tableRows(of: context.session))
+      return select(current + move.step, in: context)
+    case .click(let click):
+      let row = context.rect.flatMap { pane(in: context, Theme()).row(at: click.point, in: $0) }
+      return row.map { select($0, in: context) } ?? []
+    case .key(.enter): return compareSelected(in: context)
+    default: return nil
+    }
+  }
+
+  private mutating func select(_ index: Int, in context: ViewContext) -> [Intent] {
+    let rows = tableRows(of: context.session)
+    guard !rows.isEmpty else { return [] }
+    selected = index.clamped(toLast: rows.count - 1)
+    guard let row = rows[ifPresent: index] else {
+      return [.say(index < 0 ? "This is the first run." : "This is the last run.")]
+    }
+    if row.isPresent { return [.say("\(row.name) is the current run.")] }
+    return [.say("Enter compares \(row.name) with \(context.session.name), the current run.")]
+  }
+
+  private func compareSelected(in context: ViewContext) -> [Intent] {
+    let rows = tableRows(of: context.session)
+    let current = context.session.name
+    guard let row = rows[ifPresent: selectedRow(rows)] else { return [] }
+    if !row.isPresent, row.name != current { return [.compare(row.name, with: current)] }
+    if rows.count == 1 { return [.say("There's only one run so far. Press b to name it, then try another.")] }
+    if row.isPresent {
+      return [.say("This is the current run. Use up and down to select another one to compare.")]
+    }
+    return [.say("The current run has the same name. Press b to rename it.")]
+  }
+}

@@ -1,0 +1,163 @@
+import Engine
+import TUI
+import Wording
+
+extension PanelID { package static let settings = PanelID("settings") }
+
+/// The system's settings, one per line. Up and down select one, and left and right change it.
+struct SettingsPanel: Panel {
+  static let info = PanelInfo(
+    id: .settings, title: "The settings", traits: [.supportsViewpoint, .scrollable],
+    view: ViewInfo(name: "settings", help: "all settings; arrows change them", cycle: { _ in [] }))
+
+  private var selected = 0
+  private(set) var preferredSize: PreferredSize?
+
+  /// Returns the settings and metrics that the lesson lists after the panel's name.
+  private static func names(in context: ViewContext) -> [String] {
+    context.lessonArgument(for: Self.id)?.split(separator: " ").map(String.init) ?? []
+  }
+
+  private static func settings(in context: ViewContext) -> [ParameterSchema] {
+    let all = context.world.parameters
+    let named = names(in: context).flatMap { name in all.filter { $0.name == name } }
+    return named.isEmpty ? all : named
+  }
+
+  private static func metrics(in context: ViewContext) -> [String] {
+    let known = context.world.schema.metrics.map(\.name)
+    return names(in: context).filter(known.contains).map {
+      "\($0) \(brief(context.world.global($0) ?? .none))"
+    }
+  }
+
+  private static func sentence(of setting: ParameterSchema) -> String {
+    "\(setting.name): \(setting.sentence)."
+  }
+
+  mutating func refresh(in context: ViewContext) {
+    guard isOpen(in: context) else { return }
+    let count = Self.settings(in: context).count
+    selected = selected.clamped(toLast: count - 1)
+    preferredSize = PreferredSize(size: Size(26, count + 2), minimumWidth: 26)
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    let theme = frame.theme
+    let isFocused = self.isFocused(in: context)
+    let settings = Self.settings(in: context)
+    let grid = Grid(settings, selected: selected, in: rect.inset(by: 1))
+    let hidden = settings.indices.count { grid.cell(of: $0) == nil }
+    canvas.clipped(to: rect) { canvas in
+      theme.frame(
+        "Settings", right: hidden > 0 ? "\(hidden) more" : "",
+        note: Self.metrics(in: context).joined(separator: ", "), isFocused: isFocused
+      ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+      for (place, setting) in settings.enumerated() {
+        guard let cell = grid.cell(of: place) else { continue }
+        let isSelected = isFocused && place == selected
+        let start = Point(cell.x, cell.y)
+        let value = isSelected ? "< \(setting.value) >" : "  \(setting.value)"
+        let text = " \(setting.name.padded(to: grid.nameWidth)) \(value)".fitted(to: cell.width)
+        let style = setting.value == .bool(false) ? theme.style(.muted) : .plain
+        canvas.write(
+          text.padded(to: cell.width), at: start, style: isSelected ? theme.style(.selection) : style)
+        if isSelected { canvas.rest(at: start) }
+      }
+      theme.settle(&canvas, in: rect)
+    }
+  }
+
+  func describe(in context: ViewContext) -> [String] {
+    guard isOpen(in: context) else { return [] }
+    let settings = Self.settings(in: context).map { "- \($0.name) \($0.value) (\($0.range)): \($0.sentence)" }
+    return ["Settings (change one with set NAME VALUE):"] + settings + Self.metrics(in: context)
+  }
+
+  func status(in context: ViewContext) -> PanelStatus {
+    var footer = [("up down", "choose"), ("left right", "change")]
+    if !context.isAtPlayEnd { footer += [("space", "play"), (">", "+1 s")] }
+    if context.lesson != nil { footer.append(("enter", "next")) }
+    footer += [("?", "help"), ("q", "quit")]
+    return PanelStatus(footer: footer, invitation: Self.settings(in: context).first.map(Self.sentence))
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .move(let direction): return move(direction, in: context)
+    case .click(let click): return select(at: click.point, in: context)
+    case .pageChanged:
+      selected = 0
+      return []
+    default: return nil
+    }
+  }
+
+  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+    let settings = Self.settings(in: context)
+    guard let index = settings.indices.cycle(from: selected, by: move.isVertical ? move.step : 0) else {
+      return [.say("This system has no settings.")]
+    }
+    selected = index
+    let setting = settings[index]
+    if move.isVertical { return [.say(Self.sentence(of: setting))] }
+    guard let value = setting.stepped(by: move.step) else {
+      return [.say("\(setting.name) takes \(setting.range).")]
+    }
+    return [.set(parameter: setting.name, to: value, confirmation: Self.sentence(of: setting))]
+  }
+
+  private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
+    guard let rect = context.rect else { return [] }
+    let settings = Self.settings(in: context)
+    let grid = Grid(settings, selected: selected, in: rect.inset(by: 1))
+    guard let index = settings.indices.first(where: { grid.cell(of: $0)?.contains(point) == true }) else {
+      return []
+    }
+    selected = index
+    return [.say(Self.sentence(of: settings[index]))]
+  }
+
+  /// Lays out the settings in as many columns as fit, scrolled so that the selected one is in view.
+  private struct Grid {
+    let nameWidth: Int
+    private let room: Rect
+    private let width: Int
+    private let count: Int
+    private let first: Int
+
+    init(_ settings: [ParameterSchema], selected: Int, in room: Rect) {
+      self.room = room
+      nameWidth = settings.map(\.name.columns).max() ?? 0
+      width = max(1, min(room.width, nameWidth + 18))
+      count = max(0, room.width / width * room.height)
+      first = max(0, selected - count + 1)
+    }
+    func cell(of setting: Int) -> Rect? {
+      guard (0..<count).contains(setting - first) else { return nil }
+      let (column, row) = (setting - first).quotientAndRemainder(dividingBy: room.height)
+      return Rect(x: room.x + column * width, y: room.y + row, width: width, height: 1)
+    }
+  }
+}
+
+extension ParameterSchema {
+  /// Returns the next value up or down, or nil at the end of the range. Numbers step by their leading digit.
+  fileprivate func stepped(by step: Int) -> Value? {
+    func next(_ number: Int) -> Int {
+      var unit = 1
+      while unit * 10 <= number + min(0, step) { unit *= 10 }
+      return number + step * unit
+    }
+    let stepped: Value
+    switch (value, type) {
+    case (.bool(let isOn), _): stepped = .bool(!isOn)
+    case (.int(let number), _): stepped = .int(next(number))
+    case (.time(let time), _): stepped = .time(.milliseconds(next(Int(time.inMicroseconds / 1_000))))
+    case (.text(let word), .symbol(let words)):
+      stepped = .text(words.cycle(from: word, by: step) ?? word)
+    default: return nil
+    }
+    return isInRange(stepped) ? stepped : nil
+  }
+}

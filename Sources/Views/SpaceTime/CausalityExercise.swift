@@ -1,0 +1,110 @@
+import Engine
+import Lessons
+import Wording
+
+/// Two events that the learner picks, and then labels as before, after or concurrent.
+struct CausalityExercise: Sendable {
+  /// At most two events: A, then B.
+  private(set) var picks: [TraceEvent] = []
+  /// Whether the learner has labeled the picks correctly, so that the next pick starts over.
+  private var isSolved = false
+
+  var awaitsAnswer: Bool { picks.count == 2 && !isSolved }
+
+  /// Picks an event, or unpicks it if it's already A.
+  mutating func pick(_ event: TraceEvent, in world: any World) -> Intent {
+    if isSolved || picks.count == 2 || picks.contains(where: { world.present($0) == nil }) { picks = [] }
+    isSolved = false
+    if picks.contains(event) {
+      picks = []
+      return .say("Event unpicked.")
+    }
+    picks.append(event)
+    return .say(
+      picks.count == 1
+        ? "That's A. Pick B with the arrows and Enter, then say which came first."
+        : "Is A before B, after B, or are they concurrent? 1 before, 2 after, 3 concurrent.")
+  }
+
+  /// Picks the two events that a label names. Returns an error message if that isn't possible.
+  mutating func pick(_ label: EventLabel, in context: ViewContext) -> String? {
+    let names = [label.first, label.second]
+    for name in names {
+      guard let node = context.roster.id(named: name.node) else {
+        return unknownName("No node or client is named", name.node, among: context.roster.names)
+      }
+      guard context.canSee(node) else {
+        return "\(name.node) is hidden in this node's view. Press V to switch."
+      }
+    }
+    guard label.first != label.second else { return "Name two different events." }
+    var events: [TraceEvent] = []
+    for name in names {
+      guard let event = context.world.event(name) else {
+        return "\(name.node) has no event \(name.number) yet."
+      }
+      events.append(event)
+    }
+    picks = events
+    return nil
+  }
+
+  /// Judges how the learner has ordered the picks, and explains the true order.
+  ///
+  /// - Parameter asked: the events that the page asks about.
+  mutating func answer(
+    _ order: CausalOrder, stamps: Stamps, asked: EventFinder, in context: ViewContext
+  ) -> [Intent] {
+    let world = context.world
+    let picks = picks.compactMap(world.present)
+    guard picks.count == 2 else {
+      return [.say("Pick two events first (t, arrows, Enter), or name them: label n1 3 n2 5 before.")]
+    }
+    let causality = Causality(world, from: picks[0].index, to: picks[1].index)
+    let truth = causality.order(picks[0].index, picks[1].index)
+    isSolved = order == truth
+    var intents: [Intent] = []
+    if let first = world.name(of: picks[0]), let second = world.name(of: picks[1]) {
+      intents.append(.note(.label(EventLabel(first, second, order))))
+    }
+    let reason = reason(for: truth, picks, causality, stamps: stamps, in: context)
+    guard isSolved else { return intents + [.say("No: \(reason)", hint: StatusHint.labelsAgain)] }
+    let aside = areAsked(picks, asked, in: context) ? "" : " The page asks about other events."
+    return intents + [.say("Right: \(reason)\(aside)")]
+  }
+
+  /// Returns whether each pick shares a dot with an event that the page asks about, if it asks about any.
+  private func areAsked(_ picks: [TraceEvent], _ asked: EventFinder, in context: ViewContext) -> Bool {
+    // The finder is only kept current while the diagram is visible.
+    var asked = asked
+    asked.follow(
+      context.world, names: context.lesson?.layout.events ?? [], generation: context.session.generation)
+    let events = asked.events.compactMap { $0 }
+    return events.isEmpty
+      || picks.allSatisfy { pick in events.contains { $0.node == pick.node && $0.time == pick.time } }
+  }
+
+  private func reason(
+    for order: CausalOrder, _ picks: [TraceEvent], _ causality: Causality, stamps: Stamps,
+    in context: ViewContext
+  ) -> String {
+    guard order != .concurrent else {
+      let a = picks[0].lamport
+      let b = picks[1].lamport
+      let isMisleading = a != b && stamps == .lamport
+      let numbers = isMisleading ? ", although \(a) \(a < b ? "<" : ">") \(b) in Lamport time" : ""
+      return "A and B are concurrent: no chain of messages leads from one to the other\(numbers)."
+    }
+    let (first, second) = order == .before ? (picks[0], picks[1]) : (picks[1], picks[0])
+    let names = order == .before ? "A is before B" : "A is after B"
+    let chain = causality.chain(from: first.index, to: second.index) ?? []
+    guard !chain.isEmpty else {
+      let node = first.node.map(context.roster.name) ?? "it"
+      return "\(names): both happened on \(node), one after the other."
+    }
+    let shown = chain.prefix(3).map(context.text.print).joined(separator: ", then ")
+    let more = chain.count > 3 ? " and \(chain.count - 3) more" : ""
+    let (from, to) = order == .before ? ("A", "B") : ("B", "A")
+    return "\(names): \(shown)\(more) \(chain.count == 1 ? "carries" : "carry") what \(from) did to \(to)."
+  }
+}

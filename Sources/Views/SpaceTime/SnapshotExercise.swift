@@ -1,0 +1,73 @@
+import Engine
+import Lessons
+import Sessions
+import Wording
+
+/// A snapshot that the learner draws as a line across the space-time diagram.
+struct SnapshotExercise: Sendable {
+  private var drawn: DrawnSnapshot?
+
+  /// Returns whether the page is about snapshots, so that the diagram shows what one contains.
+  static func isOnPage(in context: ViewContext) -> Bool {
+    let allowed = context.lesson?.page.allowed?.commands ?? []
+    return allowed.contains("snapshot") && !allowed.contains("label")
+  }
+
+  /// Returns whether the page is still waiting for a snapshot, so that Enter draws the line.
+  static func isActive(in context: ViewContext) -> Bool {
+    isOnPage(in: context) && context.lesson?.stage == .open
+  }
+
+  /// Returns the line, unless its events have been undone or rewound.
+  func line(in world: any World) -> DrawnSnapshot? { drawn?.shown(in: world) }
+
+  /// Draws a snapshot, and says whether it's consistent.
+  mutating func draw(_ snapshot: GlobalSnapshot, in context: ViewContext) -> [Intent] {
+    guard let line = DrawnSnapshot(snapshot, in: context.world) else {
+      return [.say(Self.problem(snapshot, in: context.world))]
+    }
+    drawn = line
+    return [.pause, .note(.snapshot(snapshot)), .say(Self.sentence(line.content, in: context))]
+  }
+
+  /// Moves the line to just after an event on that event's node. A new line starts out straight.
+  mutating func move(to event: TraceEvent, in context: ViewContext) -> [Intent] {
+    let world = context.world
+    guard let name = world.name(of: event), world.roster.nodes.contains(name.node),
+      var snapshot = line(in: world)?.snapshot ?? GlobalSnapshot(at: event.time, in: world)
+    else { return [.say("A snapshot only covers nodes, and this event belongs to a client.")] }
+    snapshot.move(to: name)
+    return draw(snapshot, in: context)
+  }
+
+  private static func problem(_ snapshot: GlobalSnapshot, in world: any World) -> String {
+    let nodes = world.roster.nodes
+    let names = snapshot.events.map(\.node)
+    if let other = names.first(where: { !nodes.contains($0) }) {
+      return unknownName("No node is called", other, among: nodes)
+    }
+    if let missing = nodes.first(where: { name in !names.contains(name) }) {
+      return "A snapshot needs one event per node: \(missing) is missing."
+    }
+    guard let early = snapshot.events.first(where: { world.event($0) == nil }) else {
+      return "A snapshot can list each node only once."
+    }
+    return "\(early.node) has no event \(early.number) yet."
+  }
+
+  /// Says whether a snapshot is consistent, and adds up the system's conserved quantity in it.
+  private static func sentence(_ content: GlobalSnapshot.Content, in context: ViewContext) -> String {
+    var verdict =
+      content.span == .zero
+      ? "This state really occurred." : "This state never occurred, but it could have."
+    if let message = content.effectWithoutCause {
+      let from = context.roster.name(message.from)
+      let to = context.roster.name(message.to)
+      verdict =
+        "Inconsistent: \(to) has received \(context.text.print(message)), but \(from) hasn't sent it yet."
+    }
+    guard let name = context.world.schema.description.conserved else { return verdict }
+    let parts = "\(content.held) on the nodes + \(content.moving) in flight"
+    return "\(verdict) \(parts) = \(content.total) \(name)."
+  }
+}

@@ -1,0 +1,260 @@
+import Engine
+import Lessons
+import TUI
+import Wording
+
+extension PanelID { package static let spaceTime = PanelID("space-time") }
+
+/// The run as a space-time diagram, where the learner selects events, orders them and draws snapshots.
+struct SpaceTimePanel: Panel {
+  static let info = PanelInfo(
+    id: .spaceTime, title: "Space-time", traits: [.supportsViewpoint, .primary],
+    view: ViewInfo(
+      name: "space-time", parseArgument: { $0.take(word: "turned") ? "turned" : "" },
+      cycle: { _ in ["", "turned"] }, placement: .stage),
+    keys: [
+      PanelKey(
+        key: .enter, help: "pick two events, then 1 before, 2 after, 3 concurrent", label: "pick",
+        example: "label before"),
+      PanelKey(
+        key: .character("S"), help: "draw or move the snapshot line to just after the selected event",
+        example: "snapshot n1 3 n2 5 n3 4"),
+    ],
+    commands: [.scale, .label, .snapshot])
+
+  /// The most events that one key press scans.
+  private static let scanLimit = 50_000
+
+  /// Whether the time axis is rotated from the direction that suits the panel's shape.
+  private var isTurned = false
+  /// How many steps the time scale is zoomed out. Negative values zoom in.
+  private var zoomOut = 0
+  var selected: TraceEvent?
+  /// Where the playhead was at the last selection. The diagram stays on that event until the playhead moves.
+  private var playheadAtSelection: Playhead?
+  private(set) var causality = CausalityExercise()
+  private var snapshot = SnapshotExercise()
+  private(set) var stamps = Stamps.lamport
+  private var log = StampLog()
+  private var cones = CausalCones()
+  /// The events that the page asks about.
+  private var asked = EventFinder()
+
+  private struct Playhead: Equatable, Sendable {
+    var now: Instant
+    var traceCount: Int
+    init(_ world: any World) {
+      now = world.now
+      traceCount = world.traceCount
+    }
+  }
+
+  static func availability(in context: ViewContext) -> Availability { context.showsSpaceTime ? .all : [] }
+
+  mutating func refresh(in context: ViewContext) {
+    if context.stage != Self.id { isTurned = false }
+    guard context.showsSpaceTime else { return }
+    let world = context.world
+    let generation = context.session.generation
+    if stamps == .vector { log.follow(world, generation: generation) }
+    asked.follow(world, names: context.lesson?.layout.events ?? [], generation: generation)
+    if let selected = selectedEvent(in: context) { cones.follow(selected, in: world, generation: generation) }
+  }
+
+  /// Returns the selected event, unless it's been undone or rewound.
+  func selectedEvent(in context: ViewContext) -> TraceEvent? { selected.flatMap(context.world.present) }
+
+  // MARK: Drawing
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    pane(in: context, frame.theme, isFocused: isFocused(in: context)).draw(on: &canvas, in: rect)
+  }
+
+  func pane(in context: ViewContext, _ theme: Theme, isFocused: Bool = false) -> SpaceTimePane {
+    let world = context.world
+    let selected = selectedEvent(in: context)
+    var pane = SpaceTimePane(
+      world, theme: theme, selected: selected?.index,
+      picks: causality.picks.compactMap(world.present).map(\.index), asks: causality.awaitsAnswer,
+      node: context.selection?.node, viewpoint: context.viewpoint, isTurned: isTurned, isFocused: isFocused)
+    pane.own = context.localClock
+    pane.stamps = stamps
+    pane.log = log
+    pane.cones = cones
+    pane.generation = context.session.generation
+    pane.asked = asked.events.map { $0.flatMap(world.present) }.map { context.canSee($0?.node) ? $0 : nil }
+    pane.snapshot = context.viewpoint == nil ? snapshot.line(in: world) : nil
+    pane.drawsSnapshot = SnapshotExercise.isOnPage(in: context)
+    pane.wish.earliest = pane.asked.compactMap { $0?.time }.min()
+    pane.wish.coarser = zoomOut
+    if playheadAtSelection == Playhead(world) { pane.wish.anchor = selected?.time }
+    return pane
+  }
+
+  private func scale(in context: ViewContext) -> TimeScale {
+    pane(in: context, Theme()).scale(in: (context.rect ?? Rect(context.size)).inset(by: 1))
+  }
+
+  // MARK: Input
+
+  func status(in context: ViewContext) -> PanelStatus {
+    var status = PanelStatus(handlesEnter: true, viewArgument: isTurned ? "turned" : "")
+    if SnapshotExercise.isActive(in: context) {
+      let keys = [("left right up down", "event"), ("enter", "line after it"), ("esc", "clear")]
+      status.footer = keys + context.hintKey + [("?", "help")]
+    } else if causality.awaitsAnswer {
+      status.footer = [("1", "before"), ("2", "after"), ("3", "concurrent"), ("esc", "clear"), ("?", "help")]
+    }
+    return status
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show(let argument):
+      isTurned = argument == "turned"
+      if isTurned { return [.say("Space-time, with time running the other way.")] }
+      return [.say("Space-time: select an event with the arrows to see its causal past and future.")]
+    case .move(let direction): return move(direction, in: context)
+    case .click(let click):
+      let target = context.rect.flatMap { pane(in: context, Theme()).event(at: click.point, in: $0) }
+      return target.map { select($0, in: context) } ?? []
+    case .key(.character("S")): return [.run(.snapshot(nil))]
+    case .key(.enter):
+      if SnapshotExercise.isActive(in: context) { return [.run(.snapshot(nil))] }
+      guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
+      return [causality.pick(event, in: context.world)]
+    case .digit(let number) where causality.awaitsAnswer:
+      return CausalOrder.allCases.first { $0.number == number }.map { [.run(.label($0))] }
+    case .command(let command): return perform(command, in: context)
+    case .why: return selectedEvent(in: context).map { [.explain(Explainer(context).explain($0))] }
+    case .close: return [close(in: context)]
+    case .stampsChanged(let new):
+      stamps = new
+      return []
+    case .pageChanged:
+      causality = CausalityExercise()
+      snapshot = SnapshotExercise()
+      return []
+    default: return nil
+    }
+  }
+
+  private mutating func perform(_ command: PanelCommand, in context: ViewContext) -> [Intent]? {
+    switch command {
+    case .scale(let change): return [zoom(change, in: context)]
+    case .label(let order): return causality.answer(order, stamps: stamps, asked: asked, in: context)
+    case .labelEvents(let label):
+      if let problem = causality.pick(label, in: context) { return [.say(problem)] }
+      selected = causality.picks.last
+      playheadAtSelection = Playhead(context.world)
+      return [.pause] + causality.answer(label.order, stamps: stamps, asked: asked, in: context)
+    case .snapshot where context.viewpoint != nil:
+      return [.say("A snapshot needs all nodes. Press V to see them.")]
+    case .snapshot(let given?): return snapshot.draw(given, in: context)
+    case .snapshot(nil):
+      guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
+      return snapshot.move(to: event, in: context)
+    default: return nil
+    }
+  }
+
+  /// Clears one thing at a time: the picks, the snapshot line, the selection, and then the view itself.
+  private mutating func close(in context: ViewContext) -> Intent {
+    if !causality.picks.isEmpty {
+      causality = CausalityExercise()
+      return .say("Picks cleared. Press Enter to pick the selected event.")
+    }
+    if snapshot.line(in: context.world) != nil {
+      snapshot = SnapshotExercise()
+      return .say("Snapshot line cleared.")
+    }
+    if selected != nil {
+      selected = nil
+      return .say("No event is selected.")
+    }
+    return .closeView
+  }
+
+  private mutating func zoom(_ change: PanelCommand.Scale, in context: ViewContext) -> Intent {
+    switch change {
+    case .finer: zoomOut = max(-12, zoomOut - 1)
+    case .coarser: zoomOut = min(12, zoomOut + 1)
+    case .usual: zoomOut = 0
+    }
+    let scale = scale(in: context)
+    let cell = scale.isVertical ? "row" : "column"
+    return .say("Space-time: \(brief(.microseconds(scale.perCell))) per \(cell).")
+  }
+
+  // MARK: Selecting an event
+
+  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+    guard let current = selectedEvent(in: context) else { return selectLatest(in: context) }
+    guard scale(in: context).isVertical == move.isVertical else {
+      return nearest(to: current, move.step, in: context).map { select($0, in: context) }
+        ?? [.say("There are no more events in that direction.")]
+    }
+    if let event = next(from: current.index, move.step, in: context, where: { $0.node == current.node }) {
+      return select(event, in: context)
+    }
+    let name = current.node.map(context.roster.name) ?? ""
+    return [
+      .say(
+        move.step > 0 ? "Nothing more has happened on \(name) yet." : "This is the first event on \(name).")
+    ]
+  }
+
+  /// Selects the latest event of the selected node, or of any node if it has none.
+  private mutating func selectLatest(in context: ViewContext) -> [Intent] {
+    let node = context.selection?.node
+    let end = context.world.traceCount
+    let own = next(from: end, -1, in: context) { node == nil || $0.node == node }
+    if let event = own ?? next(from: end, -1, in: context, where: { _ in true }) {
+      return select(event, in: context)
+    }
+    guard let viewpoint = context.viewpoint else {
+      return [.say("Nothing has happened yet. Press Space to play, or . for the first event.")]
+    }
+    return [.say("\(context.roster.name(viewpoint)) hasn't seen any events. Press V to leave its view.")]
+  }
+
+  private func next(
+    from index: Int, _ step: Int, in context: ViewContext, where matches: (TraceEvent) -> Bool
+  ) -> TraceEvent? {
+    let world = context.world
+    let end = step > 0 ? min(world.traceCount, index + Self.scanLimit) : max(-1, index - Self.scanLimit)
+    return stride(from: index + step, to: end, by: step).lazy.map(world.traceEvent)
+      .first { $0.isCounted && context.canSee($0.node) && matches($0) }
+  }
+
+  /// Returns the event that's closest in time on the next node in the given direction.
+  private func nearest(to event: TraceEvent, _ step: Int, in context: ViewContext) -> TraceEvent? {
+    guard let node = event.node else { return nil }
+    for index in stride(from: node.index + step, to: step > 0 ? context.roster.count : -1, by: step) {
+      let id = NodeID(index)
+      let before = next(from: event.index, -1, in: context) { $0.node == id }
+      let after = next(from: event.index, 1, in: context) { $0.node == id }
+      guard let before else {
+        if let after { return after }
+        continue
+      }
+      guard let after, after.time - event.time < event.time - before.time else { return before }
+      return after
+    }
+    return nil
+  }
+
+  mutating func select(_ event: TraceEvent, in context: ViewContext) -> [Intent] {
+    selected = event
+    playheadAtSelection = Playhead(context.world)
+    let stamp = context.viewpoint == nil ? pane(in: context, Theme()).stampWords(event) : nil
+    // Numbering an event scans the trace up to it, which is too slow late in a long run.
+    let name = event.index < Self.scanLimit ? context.world.name(of: event) : nil
+    let details = (name.map { ": event \($0.text)" } ?? "") + (stamp.map { ", \($0)" } ?? "")
+    let sentence = context.world.traceLine(event.index).sentence
+    let clause = sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence
+    var intents: [Intent] = [.pause, .say("\(clause) at \(clock(context.localTime(event.time)))\(details).")]
+    if let node = event.node { intents.append(.highlight(.node(node))) }
+    return intents
+  }
+}
