@@ -103,7 +103,8 @@ let package = Package(
     .testTarget(
       name: "LessonsTests",
       dependencies: [
-        "Sampling", "TestSupport", "Lessons", "Conditions", "Wording", "Sessions", "Systems", "Engine",
+        "Sampling", "TestSupport", "Views", "Lessons", "Conditions", "Wording", "Sessions", "Systems",
+        "Engine",
       ]),
     .testTarget(name: "TUITests", dependencies: ["TUI"]),
     .testTarget(name: "CursesTests", dependencies: ["TUI", "TestSupport", "terminal-probe"]),

@@ -40,7 +40,8 @@ struct KeyBenchmark: ParsableCommand {
   /// Simulates a run of this many seconds, then prints the slowest key presses and frames at its end.
   static func printSlowestKeys(afterSeconds length: Int) throws {
     var app = App(
-      files: PersonalFiles(environment: [:]), shelf: LessonShelf(.current(folder: nil), systems: .netsplit),
+      files: PersonalFiles(environment: [:]),
+      shelf: LessonShelf(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
       theme: Theme())
     app.resize(to: Self.size)
     try app.open(system: "heartbeat-failover")

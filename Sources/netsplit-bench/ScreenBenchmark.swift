@@ -114,7 +114,10 @@ struct ScreenBenchmarkChild: ParsableCommand {
   func run() throws {
     let environment = ProcessInfo.processInfo.environment
     let files = PersonalFiles(environment: environment)
-    var app = App(files: files, shelf: LessonShelf(.current(folder: nil), systems: .netsplit), theme: Theme())
+    var app = App(
+      files: files,
+      shelf: LessonShelf(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
+      theme: Theme())
     let system = try Catalog.netsplit.entry(named: "heartbeat-failover")
     app.open(Self.scenario(system), named: "bench")
     var terminal = MeasuredTerminal(try CursesTerminal(log: files.log, environment: environment))

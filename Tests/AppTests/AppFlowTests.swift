@@ -25,7 +25,8 @@ import Testing
       let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .deletingLastPathComponent().path
       return LessonShelf(
-        LessonPlaces(folder: root + "/lessons", environment: [:], workingFolder: root), systems: systems)
+        LessonPlaces(folder: root + "/lessons", environment: [:], workingFolder: root), systems: systems,
+        panels: PanelInfo.lessonNames)
     }
     var files: PersonalFiles { PersonalFiles(environment: ["HOME": folder, "XDG_STATE_HOME": folder]) }
   }

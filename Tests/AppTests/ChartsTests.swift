@@ -95,7 +95,7 @@ import Wording
       Nothing.
 
       """
-    let (parsed, problems) = LessonText.parse(text, systems: .netsplit)
+    let (parsed, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     let lesson = try #require(parsed, "\(problems.map(\.message))")
     return (text, Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil))
   }
@@ -113,7 +113,7 @@ import Wording
     for _ in 0..<2 { _ = app.update(.enter) }
     func play() throws -> Play { try #require(app.play) }
     func end() throws -> Int64 {
-      let series = try play()[ChartsPanel.self].pane(in: (play()).context, Theme()).series
+      let series = try play()[ChartsPanel.self].pane(in: play().context, Theme()).series
       return Int64(series.buckets.count) * series.width
     }
     let now = try play().world.now.microseconds

@@ -45,7 +45,7 @@ import Testing
       ```
 
       """
-    let (lesson, problems) = LessonText.parse(text, systems: .netsplit)
+    let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     return try #require(lesson, "\(problems.map(\.message))")
   }
   private static func parted(_ size: Size, at time: String = "2s") throws -> Play {

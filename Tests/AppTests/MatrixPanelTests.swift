@@ -30,7 +30,7 @@ import Testing
     #expect(play.status == "No table \"nodse\"; did you mean \"nodes\"?")
   }
 
-  @Test(arguments: Lessons.Layout.allPanels) func `every panel that a lesson may name is there`(
+  @Test(arguments: PanelInfo.lessonNames) func `every panel that a lesson may name is there`(
     _ name: String
   ) {
     #expect(PanelID(named: name) != nil)

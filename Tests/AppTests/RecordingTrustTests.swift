@@ -175,7 +175,9 @@ import Testing
   private var lessonPath: String { home.folder + "/lessons/01-networks-and-messages/01-edited.lesson.md" }
   private func appWithLesson() -> App {
     let places = LessonPlaces(folder: home.folder + "/lessons", environment: [:], workingFolder: home.folder)
-    return App(files: home.files, shelf: LessonShelf(places, systems: .netsplit), theme: Theme())
+    return App(
+      files: home.files, shelf: LessonShelf(places, systems: .netsplit, panels: PanelInfo.lessonNames),
+      theme: Theme())
   }
   /// Leaves the lesson in the step `try` after a setting and a crash, and returns the recording's path.
   private func recordLesson() throws -> String {

@@ -53,7 +53,7 @@ import Wording
       ```
 
       """
-    let (lesson, problems) = LessonText.parse(text, systems: .netsplit)
+    let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     return try #require(lesson, "\(problems.map(\.message))")
   }
   /// The learner's own run beside the one that the lesson played.

@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Lessons
 import Sampling
@@ -103,7 +104,7 @@ import Testing
 
   /// Goes to the end of the lesson and back to its start, and returns the pages as `--plain` prints them.
   private func pages(trying command: String, isPreview: Bool = false) throws -> String {
-    let parsed = LessonText.parse(Self.text, systems: .netsplit)
+    let parsed = LessonText.parse(Self.text, systems: .netsplit, panels: PanelInfo.lessonNames)
     let lesson = try #require(parsed.lesson, "\(parsed.problems)")
     var play = Play(LessonRun(lesson, isPreview: isPreview), LessonRun.session(for: lesson), step: nil)
     var said: [String] = []

@@ -244,7 +244,8 @@ import Workloads
       ```
 
       """
-    let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
     play.size = size
     _ = play.run(line: "seek 500ms")

@@ -110,7 +110,7 @@ import Testing
         ```
 
         """
-      let (lesson, problems) = LessonText.parse(text, systems: .netsplit)
+      let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
       let parsed = try #require(lesson, "\(problems.map(\.message))")
       var play = Play(LessonRun(parsed), LessonRun.session(for: parsed), step: nil)
       play.size = Size(100, 30)

@@ -21,7 +21,7 @@ enum TextScenes {
   }
   static func lesson(_ path: String) throws -> Lesson {
     let text = try String(contentsOf: root.appending(path: "lessons/\(path).lesson.md"), encoding: .utf8)
-    let (lesson, problems) = LessonText.parse(text, systems: .netsplit)
+    let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     guard let lesson else { throw problems[0] }
     return lesson
   }

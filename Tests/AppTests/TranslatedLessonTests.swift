@@ -14,7 +14,8 @@ import Testing
     let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent().appending(path: "lessons/05-consensus").path
     let (lesson, _) = try LessonFile.read(
-      "\(folder)/25-split-brain.lesson.md", translation: "\(folder)/25-split-brain.de.md", systems: .netsplit)
+      "\(folder)/25-split-brain.lesson.md", translation: "\(folder)/25-split-brain.de.md", systems: .netsplit,
+      panels: PanelInfo.lessonNames)
     return lesson
   }
 

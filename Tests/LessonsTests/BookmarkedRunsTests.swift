@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Engine
 import Lessons
@@ -14,7 +15,8 @@ import Testing
 
   /// The lesson at the step where its runs are made.
   private func begin() throws -> (LessonRun, Session) {
-    let lesson = try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     var run = LessonRun(lesson)
     var session = LessonRun.session(for: lesson)
     run.open(step: "worlds", in: &session)
@@ -59,24 +61,29 @@ import Testing
 
   @Test(.long) func aSolutionMayBeSeveralRunsWhereEachIsBookmarked() throws {
     let text = try lessonText(path)
-    let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     #expect(
       lesson.solutions(of: "g1").map { $0.bookmarks.map(\.content) } == [
         ["one"], ["two"], ["three"], ["four"],
       ])
     let fewer = text.replacing("bookmark three", with: "bookmark two")
-    let failures = Proof.of(try #require(LessonText.parse(fewer, systems: .netsplit).lesson)).filter {
+    let failures = Proof.of(
+      try #require(LessonText.parse(fewer, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+    ).filter {
       !$0.holds
     }
     let ending = "does not hold after its solution, at 2s: any(runs where cause == reply_lost) is false"
     #expect(failures.map(\.subject) == ["goal g1"])
     #expect(failures.first?.text.hasSuffix(ending) == true, "\(failures.map(\.text))")
     let without = LessonText.parse(
-      text.replacing("at 1500ms bookmark three", with: "until 2s"), systems: .netsplit
+      text.replacing("at 1500ms bookmark three", with: "until 2s"), systems: .netsplit,
+      panels: PanelInfo.lessonNames
     ).problems
     #expect(without.map(\.message) == ["the goal \"g1\" already has a solution"])
     let badly = LessonText.parse(
-      text.replacing("at 1500ms bookmark three", with: "at 1500ms bookmark 3"), systems: .netsplit
+      text.replacing("at 1500ms bookmark three", with: "at 1500ms bookmark 3"), systems: .netsplit,
+      panels: PanelInfo.lessonNames
     )
     .problems
     #expect(badly.count == 1 && badly[0].message.contains("the name of a run"), "\(badly)")

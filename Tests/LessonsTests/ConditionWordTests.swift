@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Sampling
 import Sessions
@@ -14,7 +15,9 @@ private struct Course {
   let scope: ConditionScope
   init() throws {
     lesson = try #require(
-      LessonText.parse(try lessonText("05-consensus/25-split-brain"), systems: .netsplit).lesson)
+      LessonText.parse(
+        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
+      ).lesson)
     let schema = lesson.scenario.system.schema
     scope = ConditionScope(
       schema, roster: lesson.scenario.roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])

@@ -1,3 +1,4 @@
+import Views
 import Foundation
 import Lessons
 import Testing
@@ -10,7 +11,7 @@ import Testing
       .deletingLastPathComponent()
     let shelf = LessonShelf(
       LessonPlaces(folder: root.appending(path: "lessons").path, environment: [:], workingFolder: "/nowhere"),
-      systems: .netsplit)
+      systems: .netsplit, panels: PanelInfo.lessonNames)
     // The pages are a fixed search corpus, so they keep the ids that the lessons used to have.
     let lessons = shelf.entries.compactMap(\.header).map { $0.formerID ?? $0.id }
     let pages = CoursePages.all.map(\.title)

@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Sampling
 import Testing
@@ -70,7 +71,7 @@ import Testing
     ("the summary", ["flp", "kafka-replication", "design-your-own"]),
   ]
   private static let course = allLessonPaths.compactMap {
-    try? LessonText.parse(lessonText($0), systems: .netsplit).lesson
+    try? LessonText.parse(lessonText($0), systems: .netsplit, panels: PanelInfo.lessonNames).lesson
   }
 
   /// `Tests/run` proves every lesson of the course.

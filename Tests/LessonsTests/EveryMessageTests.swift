@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Foundation
 import Sampling
@@ -82,17 +83,21 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
   private static func messages() throws -> String {
     let sound = soundLesson
     var out = ["# What is wrong, and what the reader says: line:column: message"]
-    #expect(LessonText.parse(sound, systems: .netsplit).problems == [])
+    #expect(LessonText.parse(sound, systems: .netsplit, panels: PanelInfo.lessonNames).problems == [])
     for (old, new) in spoiled {
       let range = try #require(sound.firstRange(of: old), "\(old)")
       var text = sound
       text.replaceSubrange(range, with: new)
-      let problems = LessonText.parse(text, systems: .netsplit).problems
+      let problems = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).problems
       #expect(!problems.isEmpty, "\(shown(new)) is taken")
       out += ["", "\(shown(old)) -> \(shown(new))"] + problems.prefix(4).map { "  \($0)" }
     }
     let empty = try #require(sound.components(separatedBy: "## start").first)
-    out += ["", "no step"] + LessonText.parse(empty, systems: .netsplit).problems.prefix(4).map { "  \($0)" }
+    out +=
+      ["", "no step"]
+      + LessonText.parse(empty, systems: .netsplit, panels: PanelInfo.lessonNames).problems.prefix(4).map {
+        "  \($0)"
+      }
     let long = "netsplit progress 1\n" + String(repeating: "\n", count: 100_001)
     let tooLong = #expect(throws: Diagnostic.self) { try Progress(parsing: long) }
     out += ["", "progress of 100,002 lines", "  \(tooLong?.description ?? "")"]

@@ -1,3 +1,4 @@
+import Views
 import Foundation
 import Systems
 import Lessons
@@ -13,7 +14,7 @@ import Testing
       .deletingLastPathComponent()
     let shelf = LessonShelf(
       LessonPlaces(folder: root.appending(path: "lessons").path, environment: [:], workingFolder: "/nowhere"),
-      systems: .netsplit)
+      systems: .netsplit, panels: PanelInfo.lessonNames)
     let ids = shelf.fastTrack.compactMap(\.header?.id)
     #expect(ids == FastTrack.ids.filter { id in shelf.entries.contains { $0.header?.id == id } })
     #expect(ids.count >= 2)

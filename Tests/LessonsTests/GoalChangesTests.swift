@@ -1,3 +1,4 @@
+import Views
 import Conditions
 import Engine
 import Lessons
@@ -11,7 +12,9 @@ import Wording
   /// The learner's run of the step in which the split brain is made, with these commands.
   private func played(_ lines: [String], until end: Duration) throws -> (LessonRun, Session) {
     let lesson = try #require(
-      LessonText.parse(try lessonText("05-consensus/25-split-brain"), systems: .netsplit).lesson)
+      LessonText.parse(
+        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
+      ).lesson)
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: "break", in: &session)
@@ -70,7 +73,8 @@ import Wording
     let (run, session) = try played(["1s crash n1", "3s restart n1"], until: .seconds(4))
     let text = try lessonText("05-consensus/25-split-brain").replacing(
       "any(faults where verb == heal) and count(lost_acked) >= 1", with: "any(nodes where not up)")
-    let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     _ = run
     let part = try #require(LessonRun(lesson).changes(ofGoal: "g1", in: session)?.last)
     #expect(!part.holds && part.asked == nil)
@@ -85,7 +89,8 @@ import Wording
   @Test func whatTheLearnerDidCountsFromWhenItWasDone() throws {
     let text = try lessonText("05-consensus/25-split-brain").replacing(
       "any(faults where verb == heal) and count(lost_acked) >= 1", with: "did(heal)")
-    let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: "break", in: &session)
@@ -114,7 +119,9 @@ import Wording
   @Test(arguments: [UInt64(1), 7, 21])
   func whatIsSavedFromPlayIsTheSameRunInALesson(_ seed: UInt64) throws {
     let lesson = try #require(
-      LessonText.parse(try lessonText("05-consensus/25-split-brain"), systems: .netsplit).lesson)
+      LessonText.parse(
+        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
+      ).lesson)
     var scenario = lesson.scenario
     scenario.seed = seed
     var session = Session(scenario, name: "mine")
@@ -136,7 +143,7 @@ import Wording
       ## one · One
       \(saved)
       """
-    let (parsed, problems) = LessonText.parse(text, systems: .netsplit)
+    let (parsed, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     let again = try #require(parsed, "\(problems) \(saved)")
     #expect(again.scenario.seed == seed && again.scenario.roster == scenario.roster)
     let run = again.steps.flatMap(\.blocks).compactMap { block in

@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Lessons
 import Sampling
@@ -41,11 +42,13 @@ import Testing
 
   @Test(.long) func `deliveries by hand reach a goal, and another order does not`() throws {
     let right = [3, 1, 2].map { "at 1s deliver n1>n2 number \($0)" }.joined(separator: "\n")
-    let (parsed, problems) = LessonText.parse(Self.text(right), systems: .netsplit)
+    let (parsed, problems) = LessonText.parse(
+      Self.text(right), systems: .netsplit, panels: PanelInfo.lessonNames)
     let findings = Proof.of(try #require(parsed, "\(problems)"))
     #expect(findings.allSatisfy { $0.holds }, "\(findings.map(\.text))")
     let wrong = [1, 3, 2].map { "at 1s deliver n1>n2 number \($0)" }.joined(separator: "\n")
-    let other = try #require(LessonText.parse(Self.text(wrong), systems: .netsplit).lesson)
+    let other = try #require(
+      LessonText.parse(Self.text(wrong), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     #expect(Proof.of(other).contains { !$0.holds && $0.text.contains("[1, 3, 2]") })
   }
 }

@@ -1,3 +1,4 @@
+import Views
 import Conditions
 import Engine
 import Lessons
@@ -14,7 +15,8 @@ import Wording
   private func lesson(under mark: String = mark) throws -> Lesson {
     let text = try lessonText("05-consensus/25-split-brain")
     try #require(text.ranges(of: Self.mark).count == 1)
-    let (lesson, problems) = LessonText.parse(text.replacing(Self.mark, with: mark), systems: .netsplit)
+    let (lesson, problems) = LessonText.parse(
+      text.replacing(Self.mark, with: mark), systems: .netsplit, panels: PanelInfo.lessonNames)
     return try #require(lesson, "\(problems)")
   }
 
@@ -60,7 +62,9 @@ import Wording
   @Test func onlyASettingIsARuleAndOnlyTheGoalsOwnRunIsPlayed() throws {
     let text = try lessonText("05-consensus/25-split-brain")
     func problems(_ mark: String) -> [String] {
-      LessonText.parse(text.replacing(Self.mark, with: mark), systems: .netsplit).problems.map(\.description)
+      LessonText.parse(
+        text.replacing(Self.mark, with: mark), systems: .netsplit, panels: PanelInfo.lessonNames
+      ).problems.map(\.description)
     }
     let line = lineNumber(containing: Self.mark, in: text)
     #expect(
@@ -69,7 +73,8 @@ import Wording
     #expect(problems("impossible under: set rule most").first?.hasPrefix("\(line):28: ") == true)
     #expect(problems("impossible under:").first?.hasPrefix("\(line):18: ") == true)
     let other = text.replacing("```goal g2\n", with: "```goal g2\nimpossible under: set rule alone\n")
-    let found = LessonText.parse(other, systems: .netsplit).problems.map(\.message)
+    let found = LessonText.parse(other, systems: .netsplit, panels: PanelInfo.lessonNames).problems.map(
+      \.message)
     #expect(found == ["this goal queries the run majority, which random faults can't affect"])
   }
 }
@@ -90,7 +95,9 @@ private struct AllAtOnce: Observer {
     let text = try lessonText("05-consensus/25-split-brain")
     let old = "when g1 -> rule\nwhen tries >= 4 -> rescue"
     try #require(text.ranges(of: old).count == 1)
-    return LessonText.parse(text.replacing(old, with: branches), systems: .netsplit).problems.map(
+    return LessonText.parse(
+      text.replacing(old, with: branches), systems: .netsplit, panels: PanelInfo.lessonNames
+    ).problems.map(
       \.description)
   }
 

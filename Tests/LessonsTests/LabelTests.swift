@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Engine
 import Lessons
@@ -46,7 +47,8 @@ import Testing
     """
 
   @Test(.long) func `a solution that labels proves a goal about labels`() throws {
-    let (parsed, problems) = LessonText.parse(Self.text(Self.right), systems: .netsplit)
+    let (parsed, problems) = LessonText.parse(
+      Self.text(Self.right), systems: .netsplit, panels: PanelInfo.lessonNames)
     let lesson = try #require(parsed, "\(problems)")
     let findings = Proof.of(lesson)
     #expect(findings.allSatisfy { $0.holds }, "\(findings.map(\.text))")
@@ -64,7 +66,8 @@ import Testing
     _ old: String, _ new: String, _ failure: String
   ) throws {
     let text = Self.text(Self.right.replacing(old, with: new))
-    let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     let failed = Proof.of(lesson).filter { !$0.holds }
     #expect(failed.contains { $0.text.contains(failure) }, "\(failed.map(\.text))")
   }
@@ -78,14 +81,15 @@ import Testing
   ])
   func `a label that cannot be is named with its place`(_ label: String, _ message: String) throws {
     let text = Self.text("at 1s label \(label)")
-    let (lesson, problems) = LessonText.parse(text, systems: .netsplit)
+    let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(lesson == nil)
     let problem = try #require(problems.first { $0.message.hasPrefix(message) }, "\(problems)")
     #expect(problem.line == 25 && problem.column > 6, "\(problem)")
   }
 
   @Test func `each pair counts once, the last label counts, and a step begins without labels`() throws {
-    let lesson = try #require(LessonText.parse(Self.text(Self.right), systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(Self.text(Self.right), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: nil, in: &session)

@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Sampling
 import Sessions
@@ -106,7 +107,9 @@ import Testing
 
   private static func course() throws -> (lesson: Lesson, scope: ConditionScope, commands: CommandText) {
     let lesson = try #require(
-      LessonText.parse(try lessonText("05-consensus/25-split-brain"), systems: .netsplit).lesson)
+      LessonText.parse(
+        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
+      ).lesson)
     let schema = lesson.scenario.system.schema
     let scope = ConditionScope(
       schema, roster: lesson.scenario.roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])
@@ -218,7 +221,7 @@ import Testing
         }
         text += "```\(form)\n\(body.joined(separator: "\n"))\n```\n"
       }
-      let (lesson, problems) = LessonText.parse(text, systems: .netsplit)
+      let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
       #expect((lesson == nil) == !problems.isEmpty)
       taken += lesson == nil ? 0 : 1
       let lines = text.utf8.count { $0 == 0x0A } + 1

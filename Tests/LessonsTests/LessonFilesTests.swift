@@ -1,3 +1,4 @@
+import Views
 import Conditions
 import Engine
 import Foundation
@@ -41,7 +42,8 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
 @Suite struct LessonFilesTests {
   @Test(.long, arguments: allLessonPaths)
   func everyLessonIsSound(_ path: String) throws {
-    let (lesson, problems) = LessonText.parse(try lessonText(path), systems: .netsplit)
+    let (lesson, problems) = LessonText.parse(
+      try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(problems.map(\.description) == [])
     #expect(lesson != nil)
   }
@@ -62,7 +64,8 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
   /// Goals are open at first and reached by their solutions, answer keys are right, watches fire.
   @Test(.long, arguments: lessonPaths)
   func everyLessonProves(_ path: String) throws {
-    let lesson = try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     let findings = Proof.of(lesson, seeds: 0..<10)
     #expect(findings.filter { !$0.holds }.map(\.text) == [])
     let goals = lesson.steps.flatMap(\.blocks).compactMap { block -> String? in
@@ -97,7 +100,8 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
     ),
   ])
   func everyStretchCanBeReached(_ path: String, _ lines: [String]) throws {
-    let lesson = try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     let schema = lesson.scenario.system.schema
     let script = try ScriptText.read(
       lines + ["until 15s"], text: CommandText(roster: lesson.scenario.roster, schema: schema))

@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Sessions
 import Systems
@@ -38,7 +39,7 @@ import Testing
       ```
       \(steps)
       """
-    return LessonText.parse(text, systems: .netsplit)
+    return LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
   }
 
   private func words(_ count: Int) -> String { String(repeating: "word ", count: count) }

@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Engine
 import Lessons
@@ -38,7 +39,7 @@ import Testing
     let count = isSweep ? 1_000 : 200
     for _ in 0..<count {
       let mutant = Self.mutant(of: text, &random)
-      let (lesson, problems) = LessonText.parse(mutant, systems: .netsplit)
+      let (lesson, problems) = LessonText.parse(mutant, systems: .netsplit, panels: PanelInfo.lessonNames)
       #expect((lesson == nil) == !problems.isEmpty)
       refused += problems.isEmpty ? 0 : 1
       let lines = mutant.utf8.count { $0 == 0x0A } + 1

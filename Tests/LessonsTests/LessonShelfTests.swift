@@ -1,3 +1,4 @@
+import Views
 import Foundation
 import Sampling
 import Systems
@@ -44,7 +45,7 @@ final class TemporaryFolder {
     try folder.write("here/lessons/2-two/9-b.de.md", "a translation")
     try folder.write("here/lessons/README.md", "not a lesson")
     try folder.write("here/lessons/.hidden/a.lesson.md", header("hidden"))
-    let shelf = LessonShelf(places(folder), systems: .netsplit)
+    let shelf = LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(
       shelf.entries.map { $0.path.dropFirst(folder.path.count + "/here/lessons/".count) } == [
         "02-early.lesson.md", "2-two/9-b.lesson.md", "2-two/10-c.lesson.md", "2-two/deep/y.lesson.md",
@@ -60,7 +61,10 @@ final class TemporaryFolder {
     let bin = "\(folder.path)/project/.build/debug/netsplit"
     let environment = ["NETSPLIT_LESSONS": "\(folder.path)/env", "XDG_DATA_HOME": "\(folder.path)/data"]
     func found(named: String? = nil) -> [String] {
-      LessonShelf(places(folder, environment, executable: bin, named: named), systems: .netsplit).entries
+      LessonShelf(
+        places(folder, environment, executable: bin, named: named), systems: .netsplit,
+        panels: PanelInfo.lessonNames
+      ).entries
         .compactMap { $0.header?.id }
     }
     #expect(found() == [])
@@ -87,7 +91,7 @@ final class TemporaryFolder {
     ]
     for (index, text) in texts.enumerated() { try folder.write("here/lessons/\(index).lesson.md", text) }
     try Data([0xFF, 0xFE, 0x00, 0x41]).write(to: URL(filePath: "\(folder.path)/here/lessons/99.lesson.md"))
-    let shelf = LessonShelf(places(folder), systems: .netsplit)
+    let shelf = LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(shelf.entries.count == texts.count + 1)
     for entry in shelf.entries {
       #expect(entry.header == nil)
@@ -103,7 +107,7 @@ final class TemporaryFolder {
     let data = ["XDG_DATA_HOME": "\(folder.path)/data"]
     let first = try folder.write("here/lessons/1.lesson.md", header("same"))
     let second = try folder.write("data/netsplit/lessons/1.lesson.md", header("same"))
-    let shelf = LessonShelf(places(folder, data), systems: .netsplit)
+    let shelf = LessonShelf(places(folder, data), systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(shelf.entries.map(\.path) == [first])
     #expect(shelf.problems == ["\(second):1:1: the lesson \"same\" already exists in \(first)"])
   }
@@ -112,7 +116,8 @@ final class TemporaryFolder {
     let folder = try TemporaryFolder()
     try folder.write(
       "here/lessons/1.lesson.md", header("long", chapter: 5) + String(repeating: "### `\n", count: 100_000))
-    let entry = try #require(LessonShelf(places(folder), systems: .netsplit).entries.first)
+    let entry = try #require(
+      LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames).entries.first)
     #expect(entry.header?.id == "long" && entry.chapterTitle == "Consensus" && entry.problem == nil)
   }
 
@@ -121,14 +126,17 @@ final class TemporaryFolder {
     try folder.write("here/lessons/a/1.lesson.md", header("one"))
     try FileManager.default.createSymbolicLink(
       atPath: "\(folder.path)/here/lessons/a/again", withDestinationPath: "\(folder.path)/here/lessons")
-    #expect(LessonShelf(places(folder), systems: .netsplit).entries.compactMap { $0.header?.id } == ["one"])
+    #expect(
+      LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap {
+        $0.header?.id
+      } == ["one"])
   }
 
   @Test func aLessonIsReadWholeWhenItIsAskedFor() throws {
     let folder = try TemporaryFolder()
     try folder.write("here/lessons/1.lesson.md", try lessonText("05-consensus/25-split-brain"))
     try folder.write("here/lessons/2.lesson.md", header("broken"))
-    let shelf = LessonShelf(places(folder), systems: .netsplit)
+    let shelf = LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
     let text = try lessonText("05-consensus/25-split-brain")
     let headings = text.split(separator: "\n").filter { $0.hasPrefix("## ") }
     #expect(try shelf.lesson("split-brain").steps.count == headings.count)
@@ -150,7 +158,8 @@ final class TemporaryFolder {
     var places = places(folder, ["XDG_DATA_HOME": "\(folder.path)/data"])
     places.hasBuiltIn = true
     try folder.write("data/netsplit/lessons/own.lesson.md", header("own"))
-    let shelf = LessonShelf(places, systems: .netsplit, languages: Languages("de"))
+    let shelf = LessonShelf(
+      places, systems: .netsplit, panels: PanelInfo.lessonNames, languages: Languages("de"))
     let paths = shelf.entries.map(\.path)
     #expect(
       paths == allLessonPaths.map { "built-in:\($0).lesson.md" } + [
@@ -161,19 +170,24 @@ final class TemporaryFolder {
         && shelf.entries.map(\.isOwn) == allLessonPaths.map { _ in false } + [true])
     for (path, entry) in zip(allLessonPaths, shelf.entries) {
       let id = try #require(entry.header?.id)
-      let lesson = try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
+      let lesson = try #require(
+        LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
       if entry.translation == nil { #expect(try shelf.lesson(id) == lesson) }
-      #expect(try LessonFile.read(entry.path, systems: .netsplit) == lesson)
+      #expect(try LessonFile.read(entry.path, systems: .netsplit, panels: PanelInfo.lessonNames) == lesson)
     }
     let splitBrain = shelf.entries.first { $0.header?.id == "split-brain" }
     #expect(splitBrain?.translation?.path == "built-in:05-consensus/25-split-brain.de.md")
     #expect(try shelf.lesson("split-brain").header.lang == "de")
     try folder.write("here/lessons/a.lesson.md", header("here"))
-    #expect(LessonShelf(places, systems: .netsplit).entries.compactMap(\.header?.id) == ["here", "own"])
+    #expect(
+      LessonShelf(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap(\.header?.id)
+        == ["here", "own"])
     places.folder = "\(folder.path)/nowhere"
-    #expect(LessonShelf(places, systems: .netsplit).entries.compactMap(\.header?.id) == ["own"])
+    #expect(
+      LessonShelf(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap(\.header?.id)
+        == ["own"])
     #expect {
-      try LessonFile.read("built-in:x.lesson.md", systems: .netsplit)
+      try LessonFile.read("built-in:x.lesson.md", systems: .netsplit, panels: PanelInfo.lessonNames)
     } throws: {
       ($0 as? LessonFileError)?.lines == ["cannot open built-in:x.lesson.md: no such built-in file"]
     }
@@ -191,14 +205,16 @@ final class TemporaryFolder {
     try folder.write("here/lessons/1.fr.md", front("de", "Deux"))
     try folder.write("here/lessons/3.de.md", front("de", "Keine"))
     func shelf(_ lang: String) -> LessonShelf {
-      LessonShelf(places(folder), systems: .netsplit, languages: Languages(lang))
+      LessonShelf(
+        places(folder), systems: .netsplit, panels: PanelInfo.lessonNames, languages: Languages(lang))
     }
     let german = shelf("de-AT")
     #expect(german.entries.map(\.header?.title) == ["Zwei", "On other"])
     #expect(german.entries.map { $0.translations.map(\.lang) } == [["de", "fr"], []])
     #expect(try german.lesson("split-brain").steps[0].title == "Haken")
     #expect(german.problems == [])
-    let title = try #require(LessonText.parse(text, systems: .netsplit).lesson).header.title
+    let title = try #require(LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+      .header.title
     #expect(shelf("en").entries.map(\.header?.title) == [title, "On other"])
     // One that is wrong is listed by the original, and refused when it is opened.
     let french = shelf("fr")
@@ -215,7 +231,7 @@ final class TemporaryFolder {
         "1.lesson.md", "1.de.md", "1.fr.md", "2.lesson.md",
       ])
     #expect {
-      try LessonFile.read(path, systems: .netsplit)
+      try LessonFile.read(path, systems: .netsplit, panels: PanelInfo.lessonNames)
     } throws: {
       ($0 as? LessonFileError)?.lines == [
         "\(path):1:1: this is a translation; its lesson is \(folder.path)/here/lessons/1.lesson.md"

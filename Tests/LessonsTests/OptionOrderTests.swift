@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Sampling
 import Sessions
@@ -9,7 +10,8 @@ import Testing
 /// Answers cannot be guessed from where they stand or how long they are.
 @Suite struct OptionOrderTests {
   private static func lesson(_ path: String) throws -> Lesson {
-    try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
+    try #require(
+      LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
   }
 
   @Test(.long) func `over the course each place is right about equally often`() throws {
@@ -50,7 +52,8 @@ import Testing
   @Test func `a right option that is much longer than the others is reported`() throws {
     let text = try lessonText("01-networks-and-messages/01-what-is-a-distributed-system")
     let long = text.replacing("- [x] ", with: "- [x] This is so because of many things that are said here: ")
-    let lesson = try #require(LessonText.parse(long, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(long, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     #expect(lesson.questionAdvice.count == lesson.questions.count)
     let message =
       "the right option is much longer than the others, so learners can guess it: shorten it, or move "
@@ -63,7 +66,9 @@ import Testing
   @Test(.long)
   func `every word has a lesson of the course, and its definition fits the status line`() throws {
     let headers = try allLessonPaths.map { path in
-      try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson).header
+      try #require(
+        LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson
+      ).header
     }
     for entry in Glossary.all {
       #expect(headers.contains { $0.id == entry.lesson }, "\(entry.word)")
@@ -75,7 +80,8 @@ import Testing
 
   @Test func `a concept is a few words`() throws {
     let text = soundLesson.replacing("minutes: 5", with: "minutes: 5\nconcepts: [\"\"]")
-    let problems = LessonText.parse(text, systems: .netsplit).problems.map(\.message)
+    let problems = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).problems.map(
+      \.message)
     #expect(problems == ["a concept has 1 to 40 characters, such as Lamport clock"])
   }
 
@@ -89,7 +95,8 @@ import Testing
   @Test func `a prediction that another run would score is reported`() throws {
     let text = try lessonText("04-replication-and-consistency/18-race-conditions")
     let wrong = text.replacing("in_run(race, ", with: "in_run(regional, ")
-    let lesson = try #require(LessonText.parse(wrong, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(wrong, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     let message =
       "the run race scores this prediction, but regional answers it: ask right before regional"
     #expect(lesson.questionAdvice.map(\.message) == [message])

@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Sampling
 import Sessions
@@ -13,7 +14,8 @@ import Wording
     var run: LessonRun
     var session: Session
     init(_ path: String) throws {
-      let lesson = try #require(LessonText.parse(try lessonText(path), systems: .netsplit).lesson)
+      let lesson = try #require(
+        LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
       run = LessonRun(lesson)
       session = LessonRun.session(for: lesson)
       run.open(step: nil, in: &session)

@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Engine
 import Lessons
@@ -155,7 +156,7 @@ import Testing
       try #require(text.ranges(of: old).count == 1, "\(old)")
       text = text.replacing(old, with: new)
     }
-    let (parsed, problems) = LessonText.parse(text, systems: .netsplit)
+    let (parsed, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     let lesson = try #require(parsed, "\(problems)")
     let failed = Proof.of(lesson, seeds: 0..<2).filter { !$0.holds }
     #expect(failed.count == mutant.failures.count, "\(failed.map(\.text))")
@@ -173,7 +174,8 @@ import Testing
 
   @Test func whatFailsIsNamedWithItsLine() throws {
     let text = try lessonText(Self.network).replacing("number#4\nuntil 1s", with: "number#3\nuntil 1s")
-    let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     let line = lineNumber(containing: ": n2.received == [1, 3, 2, 2, 5]", in: text)
     #expect(Proof.of(lesson, seeds: 0..<2).filter { !$0.holds }.map(\.line).contains(line))
   }
@@ -181,7 +183,8 @@ import Testing
   @Test(.long) func aProofWithTooManyEventsEndsAndSaysWhere() throws {
     let text = try lessonText(Self.split).replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch")
-    let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     let failed = Proof.of(lesson, eventLimit: 20_000, seeds: 0..<2).filter { !$0.holds }
     #expect(
       failed.map(\.text) == [
@@ -194,7 +197,8 @@ import Testing
     let text = try lessonText(Self.split).replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch"
     ).replacing("set heartbeat 200ms", with: "set heartbeat 10ms")
-    let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson, mostEvents: 20_000)
     run.open(step: "see", in: &session)
@@ -204,14 +208,18 @@ import Testing
   }
 
   @Test(.long) func twoProofsOfOneLessonAreEqual() throws {
-    let lesson = try #require(LessonText.parse(try lessonText(Self.split), systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(try lessonText(Self.split), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     #expect(Proof.of(lesson, seeds: 0..<2) == Proof.of(lesson, seeds: 0..<2))
   }
 
   @Test func aSolutionMayLookButNotWanderOff() throws {
     let text = try lessonText(Self.hello)
     func problems(_ line: String) -> [String] {
-      LessonText.parse(text.replacing("at 1500ms node-view n3", with: line), systems: .netsplit).problems.map(
+      LessonText.parse(
+        text.replacing("at 1500ms node-view n3", with: line), systems: .netsplit,
+        panels: PanelInfo.lessonNames
+      ).problems.map(
         \.message)
     }
     #expect(problems("1500ms node-view n2") == [])

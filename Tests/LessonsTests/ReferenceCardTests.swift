@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Lessons
 import Testing
@@ -7,7 +8,9 @@ import Testing
     throws
   {
     let lesson = try #require(
-      LessonText.parse(try lessonText("05-consensus/25-split-brain"), systems: .netsplit).lesson)
+      LessonText.parse(
+        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
+      ).lesson)
     let card = ReferenceCard(lesson)
     #expect(card.title == lesson.header.title)
     let headings = card.lines.compactMap { if case .heading(let text) = $0 { text } else { nil } }
@@ -33,7 +36,8 @@ import Testing
 
   @Test func `a label in a solution stands on the card among its commands`() throws {
     let text = LabelTests.text("at 1s label n2 2 n1 2 after")
-    let card = ReferenceCard(try #require(LessonText.parse(text, systems: .netsplit).lesson))
+    let card = ReferenceCard(
+      try #require(LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson))
     #expect(card.lines.contains(.code("1s label n2 2 n1 2 after")))
     #expect(card.paragraphs.contains("  `1s label n2 2 n1 2 after`"))
   }

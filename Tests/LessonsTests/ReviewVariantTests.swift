@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Engine
 import Foundation
@@ -103,7 +104,8 @@ import Testing
       """
 
   static func parsed(_ lines: String) throws -> (lesson: Lesson?, problems: [Diagnostic]) {
-    LessonText.parse(template.replacing("VARIANTS\n", with: lines), systems: .netsplit)
+    LessonText.parse(
+      template.replacing("VARIANTS\n", with: lines), systems: .netsplit, panels: PanelInfo.lessonNames)
   }
 
   @Test func numbersChangeTogetherWhereTheLessonSaysHow() throws {
@@ -148,7 +150,8 @@ import Testing
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent().appending(path: "lessons").path
     let shelf = LessonShelf(
-      LessonPlaces(folder: root, environment: [:], workingFolder: root), systems: .netsplit)
+      LessonPlaces(folder: root, environment: [:], workingFolder: root), systems: .netsplit,
+      panels: PanelInfo.lessonNames)
     var count = 0
     for id in shelf.entries.compactMap(\.header?.id) {
       let lesson = try shelf.lesson(id)

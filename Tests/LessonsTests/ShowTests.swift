@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Engine
 import Testing
@@ -39,7 +40,7 @@ import Testing
       \(second.joined(separator: "\n"))
       ```
 
-      """, systems: .netsplit)
+      """, systems: .netsplit, panels: PanelInfo.lessonNames)
   }
 
   @Test func `columns, panels, fields and stamps are read`() throws {

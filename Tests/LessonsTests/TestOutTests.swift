@@ -1,3 +1,4 @@
+import Views
 import Lessons
 import Sessions
 import Systems
@@ -48,8 +49,8 @@ import Wording
 
       """
     let lesson = try #require(
-      LessonText.parse(text, systems: .netsplit).lesson,
-      "\(LessonText.parse(text, systems: .netsplit).problems)")
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson,
+      "\(LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).problems)")
     for isHelped in [false, true] {
       var session = LessonRun.session(for: lesson)
       var run = LessonRun(lesson)
@@ -64,7 +65,9 @@ import Wording
       #expect(run.isFinished)
     }
     let other = try #require(
-      LessonText.parse(LabelTests.text("at 1s label n1 1 n1 2 before"), systems: .netsplit).lesson)
+      LessonText.parse(
+        LabelTests.text("at 1s label n1 1 n1 2 before"), systems: .netsplit, panels: PanelInfo.lessonNames
+      ).lesson)
     var session = LessonRun.session(for: other)
     var run = LessonRun(other)
     let isThere = run.openStretch(in: &session)

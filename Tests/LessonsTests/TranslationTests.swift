@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Engine
 import Foundation
@@ -104,7 +105,8 @@ private let german = """
 private func translated(
   _ text: String, of original: String = original, lang: String? = "de"
 ) throws -> (lesson: Lesson?, problems: [String], missing: [String]) {
-  let lesson = try #require(LessonText.parse(original, systems: .netsplit).lesson)
+  let lesson = try #require(
+    LessonText.parse(original, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
   let (new, problems, missing) = LessonTranslation.apply(text, to: lesson, original: original, lang: lang)
   return (new, problems.map(\.description), missing.map(\.description))
 }
@@ -191,7 +193,8 @@ private func texts(_ lesson: Lesson) -> [String] {
     let (lesson, problems, missing) = try translated(german)
     #expect(problems == [] && missing == [])
     let german = try #require(lesson)
-    let english = try #require(LessonText.parse(original, systems: .netsplit).lesson)
+    let english = try #require(
+      LessonText.parse(original, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     #expect(
       texts(german) == [
         "Ein Spielzeug", "Fang hier an", "{n1.received} und `n1` in **Worten**.", "Noch mehr Worte.",
@@ -206,7 +209,9 @@ private func texts(_ lesson: Lesson) -> [String] {
     let (lesson, problems, missing) = try translated(original.replacing("lang: en", with: "lang: de"))
     #expect(problems == [] && missing == [])
     #expect(
-      try texts(#require(lesson)) == texts(#require(LessonText.parse(original, systems: .netsplit).lesson)))
+      try texts(#require(lesson))
+        == texts(
+          #require(LessonText.parse(original, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)))
   }
 
   @Test func aTranslatedQuestionHasItsOwnVariants() throws {
@@ -252,7 +257,8 @@ private func texts(_ lesson: Lesson) -> [String] {
         "10:1: 1 of 2 labels of \"goal g1\" are translated",
         "13:1: 1 of 2 sentences of \"watch\" are translated", "16:1: 1 of 2 hints are translated",
       ])
-    let old = try texts(#require(LessonText.parse(original, systems: .netsplit).lesson))
+    let old = try texts(
+      #require(LessonText.parse(original, systems: .netsplit, panels: PanelInfo.lessonNames).lesson))
     let new = try texts(#require(lesson))
     let changed = zip(old, new).filter { $0 != $1 }.map(\.1)
     #expect(changed == ["Eine Frage", "Was nun?", "n2 ist aus", "Siehst du?", "Schau hin."])
@@ -428,10 +434,13 @@ private func texts(_ lesson: Lesson) -> [String] {
 
   @Test(arguments: shipped) func translationsThatAreShippedAreWhole(_ path: String) throws {
     let original = try #require(LessonFile.original(of: path))
-    let (lesson, missing) = try LessonFile.read(original.path, translation: path, systems: .netsplit)
+    let (lesson, missing) = try LessonFile.read(
+      original.path, translation: path, systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(missing == [])
     #expect(lesson.header.lang == original.lang)
-    #expect(skeleton(lesson) == skeleton(try LessonFile.read(original.path, systems: .netsplit)))
+    #expect(
+      skeleton(lesson)
+        == skeleton(try LessonFile.read(original.path, systems: .netsplit, panels: PanelInfo.lessonNames)))
   }
   @Test func splitBrainIsThereInGerman() {
     #expect(Self.shipped.contains { $0.hasSuffix("/05-consensus/25-split-brain.de.md") })

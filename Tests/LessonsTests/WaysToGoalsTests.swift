@@ -1,3 +1,4 @@
+import Views
 import Engine
 import Lessons
 import Sampling
@@ -11,7 +12,8 @@ import Testing
     // By 9 s every random run has had many commands, and the goal needs only a crash.
     let skeleton = LessonSkeleton(id: "ring", system: Catalog.template).text
     let text = skeleton.replacing("any(ops)", with: "now >= 9s")
-    let lesson = try #require(LessonText.parse(text, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     let seeds = UInt64(0)..<40
     let finding = try #require(Proof.of(lesson, seeds: seeds).first { $0.sentence.contains("random runs") })
     let played = try #require(finding.sentence.firstMatch(of: #/of (\d+) random runs/#)?.output.1)

@@ -1,3 +1,4 @@
+import Views
 import Systems
 import Engine
 import Lessons
@@ -70,15 +71,18 @@ let soundLesson = """
   """
 
 private func problems(_ text: String) -> [String] {
-  LessonText.parse(text, systems: .netsplit).problems.map(\.description)
+  LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).problems.map(\.description)
 }
 
 @Suite struct WrongLessonsTests {
   @Test func everyCommandMayBeAllowed() throws {
     let verbs = CommandText.names.joined(separator: " ")
     let lesson = try #require(
-      LessonText.parse(soundLesson.replacing("allow: crash op", with: "allow: \(verbs)"), systems: .netsplit)
-        .lesson)
+      LessonText.parse(
+        soundLesson.replacing("allow: crash op", with: "allow: \(verbs)"), systems: .netsplit,
+        panels: PanelInfo.lessonNames
+      )
+      .lesson)
     let allowed = lesson.steps.flatMap(\.blocks).compactMap { block in
       if case .act(let allowed) = block.content { allowed.commands } else { nil }
     }
@@ -87,7 +91,8 @@ private func problems(_ text: String) -> [String] {
 
   @Test func theSoundLessonIsSound() throws {
     #expect(problems(soundLesson) == [])
-    let lesson = try #require(LessonText.parse(soundLesson, systems: .netsplit).lesson)
+    let lesson = try #require(
+      LessonText.parse(soundLesson, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
     #expect(lesson.header.breaks == ["M1", "M2"] && lesson.header.needs == ["hello"])
     #expect(lesson.steps.map(\.id) == ["start", "ask"])
     #expect(lesson.steps[1].blocks.map(\.line) == [27, 35, 39, 43, 45, 50, 53, 56, 60])
@@ -245,7 +250,7 @@ private func problems(_ text: String) -> [String] {
   @Test func aFileWithManyFaultsReportsThemInOrderAndNotWithoutEnd() {
     var text = soundLesson
     for index in 0..<300 { text += "\n```x\(index)\n```" }
-    let found = LessonText.parse(text, systems: .netsplit).problems
+    let found = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).problems
     #expect(found.count == 100)
     #expect(zip(found, found.dropFirst()).allSatisfy { ($0.line, $0.column) <= ($1.line, $1.column) })
     var steps = soundLesson

@@ -316,7 +316,7 @@ package struct App {
     guard authoredFile?.hasChanged() == true, let path = authoredFile?.path, play != nil else { return false }
     invalidateFrame()
     do {
-      let lesson = try LessonFile.read(path, systems: shelf.systems)
+      let lesson = try LessonFile.read(path, systems: shelf.systems, panels: shelf.panels)
       _ = startPlayJob {
         $0.reload(lesson)
       } then: { _, _, _ in

@@ -81,7 +81,7 @@ struct Launcher {
 
   /// Prepares an author's preview of a lesson file.
   func preview(of path: String) throws -> Launch {
-    let lesson = try LessonFile.read(path, systems: shelf.systems)
+    let lesson = try LessonFile.read(path, systems: shelf.systems, panels: shelf.panels)
     var play = Play(LessonRun(lesson, isPreview: true), LessonRun.session(for: lesson), step: nil)
     play.authoring = Authoring()
     return Launch(play: play)

@@ -7,12 +7,12 @@ package enum LessonFile {
   /// Reads and validates the lesson at `path`.
   ///
   /// - Throws: `.file` if it can't be read, or `.invalidLesson` if it has errors or is a translation.
-  package static func read(_ path: String, systems: Catalog) throws(LessonFileError) -> Lesson {
+  package static func read(_ path: String, systems: Catalog, panels: [String]) throws(LessonFileError) -> Lesson {
     if let original = original(of: path)?.path {
       let message = "this is a translation; its lesson is \(shownPath(original))"
       throw .lesson(path, [Diagnostic(line: 1, column: 1, message)])
     }
-    let (lesson, problems) = LessonText.parse(try text(of: path).text, systems: systems)
+    let (lesson, problems) = LessonText.parse(try text(of: path).text, systems: systems, panels: panels)
     guard let lesson else { throw .lesson(path, problems) }
     return lesson
   }
@@ -29,10 +29,10 @@ package enum LessonFile {
 
   /// Reads a lesson and applies a translation. `missing` lists any untranslated text.
   package static func read(
-    _ path: String, translation: String, systems: Catalog
+    _ path: String, translation: String, systems: Catalog, panels: [String]
   ) throws(LessonFileError) -> (lesson: Lesson, missing: [Diagnostic]) {
     let original = try text(of: path).text
-    let (originalLesson, originalProblems) = LessonText.parse(original, systems: systems)
+    let (originalLesson, originalProblems) = LessonText.parse(original, systems: systems, panels: panels)
     guard let originalLesson else { throw .lesson(path, originalProblems) }
     let (lesson, problems, missing) = LessonTranslation.apply(
       try text(of: translation).text, to: originalLesson, original: original,

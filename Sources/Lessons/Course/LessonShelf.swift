@@ -99,6 +99,8 @@ package struct LessonShelf: Sendable {
   package private(set) var folder: String?
   /// The systems that lessons can simulate.
   package let systems: Catalog
+  /// The names of the panels that lessons can open.
+  package let panels: [String]
   private let places: LessonPlaces
   private let languages: Languages?
   /// Every folder on the search path.
@@ -110,9 +112,10 @@ package struct LessonShelf: Sendable {
   /// Finds the lessons and reads their front matter.
   ///
   /// - Parameter languages: The user's preferred languages, or nil to use each lesson's original language.
-  package init(_ searchPaths: LessonPlaces, systems: Catalog, languages: Languages? = nil) {
+  package init(_ searchPaths: LessonPlaces, systems: Catalog, panels: [String], languages: Languages? = nil) {
     self.places = searchPaths
     self.systems = systems
+    self.panels = panels
     self.languages = languages
     let userDirectory = searchPaths.own
     searched = searchPaths.candidates + [userDirectory].compactMap(\.self)
@@ -133,7 +136,7 @@ package struct LessonShelf: Sendable {
 
   /// Returns the same library with different preferred languages.
   package func read(in languages: Languages) -> LessonShelf {
-    LessonShelf(places, systems: systems, languages: languages)
+    LessonShelf(places, systems: systems, panels: panels, languages: languages)
   }
 
   /// Maps the former id of each renamed lesson to its current one, omitting ids that have been reused.
@@ -154,9 +157,9 @@ package struct LessonShelf: Sendable {
       throw .unknown(id, known: entries.compactMap(\.header?.id))
     }
     guard let translation = entry.translation else {
-      return try LessonFile.read(entry.path, systems: systems)
+      return try LessonFile.read(entry.path, systems: systems, panels: panels)
     }
-    return try LessonFile.read(entry.path, translation: translation.path, systems: systems).lesson
+    return try LessonFile.read(entry.path, translation: translation.path, systems: systems, panels: panels).lesson
   }
 
   private mutating func add(_ files: Files, isOwn: Bool) {

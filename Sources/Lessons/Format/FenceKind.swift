@@ -29,9 +29,8 @@ package struct FenceKind: Sendable {
       ],
       "topology: the fields to show on the node cards. Every node has lamport, vector, clock and error; "
         + "none replaces the cluster with the first panel. panel: the panels that are open from this step "
-        + "on, most important first: "
-        + Layout.allPanels.joined(separator: ", ")
-        + ". matrix, tape, gantt and bars each show a table, which you can name after the panel: matrix "
+        + "on, most important first; see PANELS. "
+        + "matrix, tape, gantt and bars each show a table, which you can name after the panel: matrix "
         + "shows all of it, tape draws a log from left to right, gantt shows who did what and when, and "
         + "bars compares the numbers in one column. curve plots one point per run and takes the x and y "
         + "axes (curve servers throughput), each a metric or a column in the table of runs. settings has "

@@ -177,12 +177,6 @@ package struct Layout: Equatable, Sendable {
   /// Who decides whether the clients' history is consistent. Defaults to the program.
   package var judge: Judge?
 
-  /// The panels that a lesson may open.
-  package static let allPanels = [
-    "logs", "acked-writes", "messages", "events", "space-time", "inspector", "charts", "history",
-    "runs", "curve", "matrix", "tape", "gantt", "bars", "deliveries", "settings",
-  ]
-
   /// Returns this layout updated by a later `show` fence, which overrides only what it mentions. `events` is
   /// always replaced.
   func replaced(by later: Layout) -> Layout {

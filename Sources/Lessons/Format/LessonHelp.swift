@@ -4,7 +4,9 @@ import Conditions
 /// use.
 package enum LessonHelp {
   /// Returns the help text with its prose wrapped to `width` columns. Long words aren't broken.
-  package static func text(width: Int = 80) -> String {
+  ///
+  /// - Parameter panels: the names that `panel:` accepts.
+  package static func text(panels: [String], width: Int = 80) -> String {
     var lines = intro(width)
     lines += ["", "FENCES", ""]
     for fence in FenceKind.all {
@@ -12,6 +14,8 @@ package enum LessonHelp {
       lines += fence.lines.map { "    \($0)" }
       lines += flowed(fence.sentence, indent: 2, width: width) + [""]
     }
+    lines += ["PANELS", ""]
+    lines += flowed(panels.joined(separator: ", "), indent: 2, width: width) + [""]
     lines += ["CONDITIONS", ""]
     lines += flowed(conditions, indent: 0, width: width) + [""]
     for group in ConditionWord.Group.allCases {

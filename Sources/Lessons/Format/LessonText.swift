@@ -5,11 +5,13 @@ import Sessions
 /// Parses a lesson and runs every check that doesn't require a simulation.
 package enum LessonText {
   /// Returns the lesson, or nil along with its errors in file order.
+  ///
+  /// - Parameter panels: the names that `panel:` accepts.
   package static func parse(
-    _ text: String, systems: Catalog
+    _ text: String, systems: Catalog, panels: [String]
   ) -> (lesson: Lesson?, problems: [Diagnostic]) {
     let source = LessonSource(text)
-    var reader = LessonReader(source)
+    var reader = LessonReader(source, panelNames: panels)
     guard source.problems.isEmpty || !source.steps.isEmpty else { return (nil, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter)
     let header = frontMatter.header()
@@ -28,6 +30,7 @@ package enum LessonText {
 /// Builds the steps of a lesson from a `LessonSource`, collecting errors along the way.
 struct LessonReader {
   private let source: LessonSource
+  let panelNames: [String]
   private(set) var problems: [Diagnostic]
   private(set) var scenario: Scenario?
   /// The names that conditions can use. Nil if the scenario is invalid, in which case conditions are parsed
@@ -48,8 +51,9 @@ struct LessonReader {
   private(set) var tasksSoFar: [String] = []
   private(set) var gradedBy: Scorecard?
 
-  init(_ source: LessonSource) {
+  init(_ source: LessonSource, panelNames: [String]) {
     self.source = source
+    self.panelNames = panelNames
     problems = source.problems
   }
 

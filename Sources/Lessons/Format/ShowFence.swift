@@ -43,7 +43,7 @@ extension LessonReader {
   /// Parses a list of panels, each optionally followed by its arguments, as in `bars nodes balance`.
   private mutating func panels(_ text: String, at location: SourceLocation, into layout: inout Layout) {
     for (word, column) in text.words {
-      if Layout.allPanels.contains(word) {
+      if panelNames.contains(word) {
         layout.panels.append(word)
         continue
       }
@@ -53,7 +53,7 @@ extension LessonReader {
       if validWords.contains(word) {
         layout.subjects[panel] = subject.map { "\($0) \(word)" } ?? word
       } else {
-        let suggestion = didYouMean(word, among: Layout.allPanels + validWords)
+        let suggestion = didYouMean(word, among: panelNames + validWords)
         let problem = validWords.isEmpty ? "not a panel" : "not a panel or anything that \(panel) can show"
         report(
           location.line, location.column + column - 1, "\(quotedForMessage(word)) is \(problem)\(suggestion)")

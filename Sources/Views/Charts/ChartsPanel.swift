@@ -8,7 +8,7 @@ extension PanelID { package static let chart = PanelID("chart") }
 /// Charts of the run over time, with a cursor for reading off values.
 struct ChartsPanel: Panel {
   static let info = PanelInfo(
-    id: .chart, title: "The charts panel", aliases: ["charts"], traits: [.primary, .scrollable],
+    id: .chart, title: "The charts panel", traits: [.primary, .scrollable],
     view: ViewInfo(name: "charts", placement: .stage),
     keys: [PanelKey(key: .enter, help: "jump to the time under the chart cursor", example: "seek 4s")])
 

@@ -6,7 +6,7 @@ extension PanelID { static let conditions = PanelID("conditions") }
 /// The page's conditions and the lesson file's errors, shown in author mode.
 struct ConditionsPanel: Panel {
   static let info = PanelInfo(
-    id: .conditions, title: "The conditions", traits: [.supportsViewpoint, .primary, .scrollable])
+    id: .conditions, title: "The conditions", traits: [.supportsViewpoint, .primary, .scrollable, .automatic])
 
   static func availability(in context: ViewContext) -> Availability {
     context.authoringProblems == nil ? [] : .all

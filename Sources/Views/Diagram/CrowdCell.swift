@@ -4,8 +4,8 @@ import Wording
 
 /// One node among many: its name, and one sign for its state.
 ///
-/// The sign of a node that runs is the first letter of its badge. Behind viewpoint, it is the first letter of the
-/// field in which the node that looks names it, such as `S` for `suspects`.
+/// A running node's sign is the first letter of its badge. In a node's view, it's the first letter of the
+/// field in which that node lists it, such as `S` for `suspects`.
 struct CrowdCell {
   /// What a sign means, as the frame explains it.
   struct State: Equatable { var sign: Unicode.Scalar, word: String }

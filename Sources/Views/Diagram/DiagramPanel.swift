@@ -7,7 +7,7 @@ extension PanelID { package static let diagram = PanelID("diagram") }
 /// The cluster: its nodes, its links and the messages in flight.
 struct DiagramPanel: Panel {
   static let info = PanelInfo(
-    id: .diagram, title: "The cluster", aliases: ["cluster", "messages"],
+    id: .diagram, title: "The cluster", aliases: ["messages"],
     traits: [.supportsViewpoint, .primary], view: ViewInfo(name: "cluster"))
 
   static func availability(in context: ViewContext) -> Availability { .all }

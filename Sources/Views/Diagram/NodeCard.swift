@@ -13,7 +13,7 @@ struct NodeCard {
   let rows: CardRows
   var isSelected = false
   var side: Side?
-  /// Whether viewpoint hides everything but its name.
+  /// Whether the viewpoint hides everything but its name.
   var isHidden = false
   /// Whether it is seen as it sees itself: what the engine counts and how wrong its clock is are hidden.
   var hasViewpoint = false
@@ -250,7 +250,7 @@ struct NodeCard {
     }
   }
 
-  // MARK: - Behind viewpoint
+  // MARK: - In a node's view
 
   /// What was heard last from it, in the rows that there are; of a silent one nothing is known.
   private func drawHeard(on canvas: inout Canvas, in inside: Rect) {

@@ -130,7 +130,7 @@ struct EventsPanel: Panel {
     case .key(.character("F")): return [.run(.filter(filter.withNextKind))]
     case .key(.character("S")):
       var toggled = filter
-      toggled.node = filter.node == nil ? context.selection?.node.map(context.roster.name) : nil
+      toggled.node = filter.node == nil ? context.selectedNode.map(context.roster.name) : nil
       return toggled == filter ? nil : [.run(.filter(toggled))]
     case .click(let click): return select(at: click.point, in: context)
     case .command(.filter(let filter)): return apply(filter, in: context)

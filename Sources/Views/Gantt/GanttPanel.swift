@@ -62,7 +62,7 @@ struct GanttPanel: Panel {
         let y = room.y + place * step
         let node = frame.scene.nodes.first { $0.name == row.name }
         let isDown = node?.condition == .down
-        let isSelected = node != nil && node?.id == context.selection?.node
+        let isSelected = node != nil && node?.id == context.selectedNode
         let style = theme.style(isSelected ? .selection : isDown ? .bad : .text)
         if row.isFirst {
           canvas.write(row.name + (isDown ? "×" : ""), at: Point(room.x + 1, y), style: style)

@@ -76,7 +76,7 @@ struct InspectorPanel: Panel {
   }
 
   private func explainLine(in context: ViewContext) -> [Intent]? {
-    guard let node = context.selection?.node, context.canSee(node),
+    guard let node = context.selectedNode, context.canSee(node),
       let subject = pane(in: context, context.scene).subject
     else { return nil }
     return [.explain(Explainer(context).explain(subject, of: node))]

@@ -7,7 +7,7 @@ extension PanelID { package static let lesson = PanelID("lesson") }
 /// The current page of the lesson. The arrow keys scroll it, or answer its question.
 struct LessonPanel: Panel {
   static let info = PanelInfo(
-    id: .lesson, title: "The lesson", traits: [.supportsViewpoint, .primary, .searchable])
+    id: .lesson, title: "The lesson", traits: [.supportsViewpoint, .primary, .searchable, .automatic])
 
   /// The number of rows scrolled off the top.
   private(set) var offset = 0

@@ -60,7 +60,7 @@ struct LogsPanel: Panel {
       let width = min(24, max(5, (room.maxX - start) / max(1, nodes.count)))
       // Where not all of them have room, the selected one has.
       let most = max(1, (room.maxX - start) / width)
-      let selected = context.selection?.node
+      let selected = context.selectedNode
       let first = max(0, (nodes.firstIndex { $0.id == selected } ?? 0) - most + 1)
       var side: Int?
       for (place, node) in nodes.dropFirst(first).prefix(most).enumerated() {

@@ -16,7 +16,7 @@ package struct PanelID: Hashable, Sendable {
   /// All panels and bars, in drawing order.
   package static let allCases = PanelInfo.all.map(\.id) + bars
 
-  /// Looks up a panel by its identifier or one of its aliases.
+  /// Looks up a panel by its identifier or any of its names.
   package init?(named name: String) {
     guard let panel = Self.byName[name] else { return nil }
     self = panel
@@ -30,7 +30,7 @@ package struct PanelID: Hashable, Sendable {
   private static let indices = Dictionary(uniqueKeysWithValues: zip(PanelInfo.all.map(\.id), 0...))
   private static let byName = Dictionary(
     uniqueKeysWithValues: PanelInfo.all.flatMap { info in
-      ([info.id.rawValue] + info.aliases).map { ($0, info.id) }
+      ([info.id.rawValue] + info.names).uniqued().map { ($0, info.id) }
     })
 }
 
@@ -51,6 +51,11 @@ package struct PanelInfo: Sendable {
 
   package static let all = panelTypes.map { $0.info }
 
+  /// The names that a lesson's `panel:` line accepts.
+  package static let lessonNames = all.filter { !$0.traits.contains(.automatic) }.flatMap(\.names)
+
+  fileprivate var names: [String] { [view?.name ?? id.rawValue] + aliases }
+
   package struct Traits: OptionSet, Sendable {
     package let rawValue: Int
     package init(rawValue: Int) { self.rawValue = rawValue }
@@ -68,6 +73,8 @@ package struct PanelInfo: Sendable {
     package static let draggable = Traits(rawValue: 1 << 4)
     /// The footer lists the panel's keys after the playback keys.
     package static let secondaryKeys = Traits(rawValue: 1 << 5)
+    /// The panel appears whenever it's needed, so a lesson can't ask for it.
+    static let automatic = Traits(rawValue: 1 << 6)
   }
 }
 

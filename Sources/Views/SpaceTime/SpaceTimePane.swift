@@ -141,8 +141,7 @@ package struct SpaceTimePane: Pane {
     }
   }
 
-  /// What is written beside an event. The engine stamps events: in a node's view that would tell of what happened
-  /// elsewhere.
+  /// Returns the timestamp beside an event. A node's view has none, since they reveal events elsewhere.
   func stamp(_ event: TraceEvent) -> String? {
     guard viewpoint == nil else { return nil }
     return switch stamps {

@@ -76,7 +76,7 @@ struct SpaceTimePanel: Panel {
     var pane = SpaceTimePane(
       world, theme: theme, selected: selected?.index,
       picks: causality.picks.compactMap(world.present).map(\.index), asks: causality.awaitsAnswer,
-      node: context.selection?.node, viewpoint: context.viewpoint, isTurned: isTurned, isFocused: isFocused)
+      node: context.selectedNode, viewpoint: context.viewpoint, isTurned: isTurned, isFocused: isFocused)
     pane.own = context.localClock
     pane.stamps = stamps
     pane.log = log
@@ -206,7 +206,7 @@ struct SpaceTimePanel: Panel {
 
   /// Selects the latest event of the selected node, or of any node if it has none.
   private mutating func selectLatest(in context: ViewContext) -> [Intent] {
-    let node = context.selection?.node
+    let node = context.selectedNode
     let end = context.world.traceCount
     let own = next(from: end, -1, in: context) { node == nil || $0.node == node }
     if let event = own ?? next(from: end, -1, in: context, where: { _ in true }) {

@@ -8,7 +8,8 @@ extension PanelID { package static let timeline = PanelID("timeline") }
 
 /// The run's timeline. Left and right step through events, and up and down switch branches.
 struct TimelinePanel: Panel {
-  static let info = PanelInfo(id: .timeline, title: "The timeline", traits: [.supportsViewpoint, .draggable])
+  static let info = PanelInfo(
+    id: .timeline, title: "The timeline", traits: [.supportsViewpoint, .draggable, .automatic])
 
   static func availability(in context: ViewContext) -> Availability { .all }
 

@@ -1,3 +1,4 @@
+import Views
 import ArgumentParser
 import Console
 import Lessons
@@ -18,10 +19,12 @@ struct CheckCommand: ParsableCommand {
     for file in try files.flatMap(expanded) {
       do throws(LessonFileError) {
         if let original = LessonFile.original(of: file) {
-          let missing = try LessonFile.read(original.path, translation: file, systems: .netsplit).missing
+          let missing = try LessonFile.read(
+            original.path, translation: file, systems: .netsplit, panels: PanelInfo.lessonNames
+          ).missing
           for part in missing { warn(located(file, part) + " (the original is shown)") }
         } else {
-          let advice = try LessonFile.read(file, systems: .netsplit).advice
+          let advice = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames).advice
           guard advice.isEmpty else { throw LessonFileError.lesson(file, advice) }
         }
         say("\(shownPath(file)): ok")

@@ -1,3 +1,4 @@
+import Views
 import Platform
 import ArgumentParser
 import Console
@@ -119,7 +120,7 @@ struct SystemCopy {
   private func checkThatTheNameIsFree() throws(NewSystemError) {
     if Catalog.netsplit[name] != nil { throw .taken(name, by: "`netsplit systems` lists it") }
     let places = LessonPlaces(folder: inCheckout("lessons"), environment: [:], workingFolder: checkout)
-    let lessons = LessonShelf(places, systems: .netsplit).entries
+    let lessons = LessonShelf(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries
     if let lesson = lessons.first(where: { $0.header?.id == name }) {
       throw .taken(name, by: "\(shownPath(lesson.path)) is a lesson with that id")
     }

@@ -1,3 +1,4 @@
+import Views
 import ArgumentParser
 import Console
 import Engine
@@ -50,7 +51,7 @@ struct ProveCommand: ParsableCommand {
     var reports: [Report] = []
     for file in files {
       do {
-        let lesson = try LessonFile.read(file, systems: .netsplit)
+        let lesson = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames)
         let findings = Proof.of(lesson, seeds: range)
         let holds = findings.allSatisfy(\.holds)
         reports.append(

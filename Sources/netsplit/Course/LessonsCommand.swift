@@ -61,7 +61,8 @@ struct LessonsCommand: ParsableCommand {
   func run() throws {
     let settings = PersonalFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
     let shelf = LessonShelf(
-      .current(folder: lessons), systems: .netsplit, languages: language.languages(settings))
+      .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
+      languages: language.languages(settings))
     try requireFolder(ofLessons: lessons)
     if let card {
       let lesson: Lesson

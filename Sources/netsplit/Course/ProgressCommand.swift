@@ -1,3 +1,4 @@
+import Views
 import Platform
 import App
 import ArgumentParser
@@ -18,7 +19,7 @@ struct ProgressCommand: ParsableCommand {
     let files = try PersonalFiles.current
     guard files.progressFile.exists else { return say("You haven't started any lessons yet.") }
     var progress = try files.progressFile.read(strictlyFor: "read")
-    progress.rename(LessonShelf(.current(), systems: .netsplit).renamedIDs)
+    progress.rename(LessonShelf(.current(), systems: .netsplit, panels: PanelInfo.lessonNames).renamedIDs)
     let states = progress.lessons.map { (id: $0, state: progress.state(of: $0)) }
     let done = states.count { $0.state == .done }
     let begun = states.count { if case .at = $0.state { true } else { false } }
@@ -41,7 +42,7 @@ struct ProgressCommand: ParsableCommand {
       commandName: "card", abstract: "Print a shareable summary of lessons done, dates and hints used.")
 
     func run() throws {
-      let shelf = LessonShelf(.current(), systems: .netsplit)
+      let shelf = LessonShelf(.current(), systems: .netsplit, panels: PanelInfo.lessonNames)
       var progress = try PersonalFiles.current.progressFile.read(strictlyFor: "print")
       progress.rename(shelf.renamedIDs)
       for line in ProgressCard(progress, of: shelf).lines { say(line) }

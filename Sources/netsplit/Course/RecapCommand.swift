@@ -19,7 +19,8 @@ struct RecapCommand: ParsableCommand {
     try requireFolder(ofLessons: lessons)
     let settings = PersonalFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
     let shelf = LessonShelf(
-      .current(folder: lessons), systems: .netsplit, languages: language.languages(settings))
+      .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
+      languages: language.languages(settings))
     let found: Lesson
     do {
       found = try shelf.lesson(lesson)

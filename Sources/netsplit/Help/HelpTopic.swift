@@ -1,3 +1,4 @@
+import Views
 import Console
 import Engine
 import Lessons
@@ -29,7 +30,7 @@ enum HelpTopic: String, CaseIterable {
     case .histories: HistoriesHelp.page.text
     case .files: FilesHelp.page.text
     case .terminals: TerminalsHelp.page.text
-    case .lesson: LessonHelp.text()
+    case .lesson: LessonHelp.text(panels: PanelInfo.lessonNames)
     }
   }
 }

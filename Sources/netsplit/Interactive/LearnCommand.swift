@@ -76,7 +76,8 @@ extension ScreenOptions {
     return App(
       files: files,
       shelf: LessonShelf(
-        .current(folder: lessons), systems: .netsplit, languages: language.languages(settings)),
+        .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
+        languages: language.languages(settings)),
       theme: Theme(guess, isLight: background == .light), settings: settings, problem: problems.first)
   }
 }
@@ -138,13 +139,16 @@ struct LearnCommand: ParsableCommand {
 
 extension LearnCommand {
   private var unreadable: [String] {
-    LessonShelf(.current(folder: screen.lessons), systems: .netsplit).entries.compactMap(\.problem)
+    LessonShelf(.current(folder: screen.lessons), systems: .netsplit, panels: PanelInfo.lessonNames).entries
+      .compactMap(\.problem)
   }
 
   /// Warns when the user asks for a language that the lesson does not have.
   private func sayIfUntranslated() {
     guard let lang = screen.language.lang, let languages = Languages(lang) else { return }
-    let shelf = LessonShelf(.current(folder: screen.lessons), systems: .netsplit, languages: languages)
+    let shelf = LessonShelf(
+      .current(folder: screen.lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
+      languages: languages)
     guard let entry = shelf.entries.first(where: { $0.header?.id == lesson }),
       let header = entry.header, entry.translation == nil, !lang.hasPrefix(header.lang)
     else { return }
