@@ -58,7 +58,7 @@ package struct ViewContext {
   var world: any World { session.world }
   var roster: Roster { session.world.roster }
   var text: CommandText { session.text }
-  // Inlining this crashes the optimizer's CopyPropagation pass in Swift 6.2.
+  // Inlining this crashes the optimizer's CopyPropagation pass in Swift 6.3.1.
   @inline(never) var selectedNode: NodeID? { selection?.node }
 
   // MARK: The viewpoint

@@ -78,14 +78,24 @@ package struct Workspace: Sendable {
   ) {
     guard let index = id.index else { return }
     if isConcealed(id, in: context) {
-      let title = (id.info?.view?.name ?? id.rawValue).capitalisedFirst
-      ConcealedPane(title: title, theme: frame.theme, isFocused: id == focus).draw(on: &canvas, in: rect)
+      drawPlaceholder(for: id, on: &canvas, in: rect, frame.theme)
       return
     }
     panels[index].draw(on: &canvas, in: rect, context, frame)
     if !context.searchText.isEmpty, id == focus, id.info?.traits.contains(.searchable) == true {
       canvas.highlight(context.searchText, in: rect.inset(by: 1))
     }
+  }
+
+  private func drawPlaceholder(for id: PanelID, on canvas: inout Canvas, in rect: Rect, _ theme: Theme) {
+    guard !rect.isEmpty else { return }
+    let border = theme.frame((id.info?.view?.name ?? id.rawValue).capitalisedFirst, isFocused: id == focus)
+    let inside = border.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+    if inside.height > 0 {
+      let message = Span("A node can't see this.", theme.style(.muted))
+      canvas.write([message], at: Point(inside.x + 1, inside.y), width: inside.width - 2)
+    }
+    theme.settle(&canvas, in: rect)
   }
 
   private func isConcealed(_ id: PanelID, in context: ViewContext) -> Bool {
