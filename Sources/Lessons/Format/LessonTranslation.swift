@@ -56,7 +56,7 @@ struct TranslationReader {
   init(_ source: LessonSource, original: LessonSource) {
     self.source = source
     self.original = original
-    forms = LessonReader(source)
+    forms = LessonReader(source, panelNames: [])
     problems = source.problems
   }
 

@@ -83,7 +83,7 @@ package struct LessonView: Equatable, Sendable {
   package var instruction: String?
   /// The content of the recap, which takes the place of the prose in that step.
   package var recap: [ReferenceCard.Line] = []
-  package var task = Page.Task.read
+  package var task: Page.Task = .read
   /// What belongs to the task: its question, the parts of its goal, its run, and the commands that it is
   /// about (none: all).
   package var quiz: Quiz?
