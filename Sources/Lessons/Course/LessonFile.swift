@@ -7,7 +7,9 @@ package enum LessonFile {
   /// Reads and validates the lesson at `path`.
   ///
   /// - Throws: `.file` if it can't be read, or `.invalidLesson` if it has errors or is a translation.
-  package static func read(_ path: String, systems: Catalog, panels: [String]) throws(LessonFileError) -> Lesson {
+  package static func read(_ path: String, systems: Catalog, panels: [String]) throws(LessonFileError)
+    -> Lesson
+  {
     if let original = original(of: path)?.path {
       let message = "this is a translation; its lesson is \(shownPath(original))"
       throw .lesson(path, [Diagnostic(line: 1, column: 1, message)])

@@ -159,7 +159,8 @@ package struct LessonShelf: Sendable {
     guard let translation = entry.translation else {
       return try LessonFile.read(entry.path, systems: systems, panels: panels)
     }
-    return try LessonFile.read(entry.path, translation: translation.path, systems: systems, panels: panels).lesson
+    return try LessonFile.read(entry.path, translation: translation.path, systems: systems, panels: panels)
+      .lesson
   }
 
   private mutating func add(_ files: Files, isOwn: Bool) {
