@@ -1,22 +1,22 @@
 import Engine
 
-/// A value of a run whose last change can be found.
+/// A piece of a run's state that `Session.lastChange(of:while:)` can trace.
 package enum ObservedValue: Hashable, Sendable {
-  /// One field of a node's inspection.
+  /// One of a node's visible fields.
   case field(NodeID, String)
   /// A field on a node's disk.
   case disk(NodeID, String)
-  /// Any field of a node, or its condition.
+  /// All of a node's fields, plus its condition.
   case node(NodeID)
   case condition(NodeID), lamport(NodeID)
-  /// The times at which a named timer was set and is due.
+  /// When the named timer was set and when it's due.
   case timer(NodeID, String)
   /// The settings of a directed link that commands can change.
   case link(from: NodeID, to: NodeID)
 }
 
 extension ObservedValue {
-  /// Whether nothing can have changed the value between two moments of a run. This looks at no event.
+  /// Returns true if the value can't have changed between two snapshots. This doesn't replay any events.
   fileprivate func isCertainlyUnchanged(from earlier: any World, to later: any World) -> Bool {
     switch self {
     case .link: earlier.landmarkCount == later.landmarkCount
@@ -26,18 +26,18 @@ extension ObservedValue {
   }
 }
 
-/// The last event that changed a watched value.
+/// An event that changed an observed value.
 package struct Change: Hashable, Sendable {
   package let instant: Instant
-  /// The record that describes the event; nil if it left none, such as the end of a freeze.
+  /// The index of the event's main trace record, or nil if it left no record, as when a freeze expires.
   package let record: Int?
-  /// The indices of all trace records of the event.
+  /// The indices of all the trace records that the event produced.
   package let records: Range<Int>
   package let old: Reading
   package let new: Reading
 }
 
-/// The watched value at one moment.
+/// The contents of an `ObservedValue` at one moment.
 package enum Reading: Hashable, Sendable {
   case value(Value?)
   case condition(Condition)
@@ -47,17 +47,17 @@ package enum Reading: Hashable, Sendable {
   case link([String])
 }
 
-/// Reads a value after every event and command, and remembers its last change.
+/// An observer that tracks the most recent change to a value.
 struct ChangeFinder: Observer {
   let observed: ObservedValue
   private(set) var last: Change?
   private var reading: Reading?
   private var memory: NodeMemory?
   private var traceCount = 0
-  /// The time at which the link's clog ends by itself, without a command.
+  /// When the link's current clog expires, if it's clogged.
   private var clog: Instant?
 
-  init(_ observed: ObservedValue) { self.observed = observed }
+  init(_ observedValue: ObservedValue) { self.observed = observedValue }
 
   mutating func observe(_ world: any World) {
     defer { traceCount = world.traceCount }
@@ -77,17 +77,22 @@ struct ChangeFinder: Observer {
   /// Returns false if a cheap check shows that the value is unchanged.
   private mutating func mayDiffer(_ world: any World) -> Bool {
     switch observed {
-    case .field(let id, _): return memory.map { !world.isUnchanged($0, id) } ?? true
+    case .field(let id, _):
+      guard let memory else { return true }
+      return !world.isUnchanged(memory, id)
     case .node(let id):
       if case .node(let condition, _)? = reading, condition != world.condition(of: id) { return true }
-      return memory.map { !world.isUnchanged($0, id) } ?? !world.roster.isClient(id)
+      guard let memory else { return !world.roster.isClient(id) }
+      return !world.isUnchanged(memory, id)
     case .disk(let id, _):
-      // The first write to a disk comes when the node's first handler ends, even if its memory is unchanged.
-      return hasCommand(world) || reading == .value(nil) || memory.map { !world.isUnchanged($0, id) } ?? true
+      // The disk is first written when the node's first handler returns, even if its memory is unchanged.
+      if hasCommand(world) || reading == .value(nil) { return true }
+      guard let memory else { return true }
+      return !world.isUnchanged(memory, id)
     case .link:
       if hasCommand(world) { return true }
-      // The end of a clog is not a change by a command, so it only updates the old value.
-      if let clog, clog <= world.now { reading = read(world) }
+      // A clog expiring doesn't count as a change, so just update the baseline.
+      if let expiry = clog, expiry <= world.now { reading = read(world) }
       return false
     case .condition, .lamport, .timer: return true
     }
@@ -111,14 +116,15 @@ struct ChangeFinder: Observer {
     case .condition(let id): return .condition(world.condition(of: id))
     case .lamport(let id): return .value(.int(world.lamport(of: id)))
     case .timer(let id, let name):
-      let timer = world.timers(of: id).first { $0.name == name }
-      return timer.map { .timer(set: $0.set, due: $0.due) } ?? .noTimer
+      guard let timer = world.timers(of: id).first(where: { $0.name == name }) else { return .noTimer }
+      return .timer(set: timer.set, due: timer.due)
     case .link(let from, let to):
       let link = world.link(from: from, to: to)
       clog = link.cloggedUntil
       return .link(Self.words(link))
     }
   }
+
   private static func words(_ link: LinkView) -> [String] {
     [
       "\(link.isCut)", "\(link.isParted)", delayText(link.delay), "\(link.lossPPM)", "\(link.duplicatePPM)",
@@ -128,7 +134,8 @@ struct ChangeFinder: Observer {
 }
 
 extension World {
-  /// Returns the record that describes an event: a command or an event of a node, but none of its effects.
+  /// Given the trace records of one event, returns the index of the command or node event that caused the
+  /// others. Falls back to the first record.
   package func cause(in records: Range<Int>) -> Int? {
     let causes: [TraceView.Kind] = [.command, .boot, .receive, .serve, .timer]
     return records.first { causes.contains(traceKind($0)) } ?? records.first
@@ -136,49 +143,51 @@ extension World {
 }
 
 extension Session {
-  /// Returns the last event up to now that changed a value; nil if it has not changed since the start. The
-  /// search replays a copy of the run, from the latest snapshot backwards.
+  /// Finds the most recent change to a value at or before the playhead. The search replays the run one
+  /// snapshot interval at a time, newest first, and leaves the session unchanged.
   ///
-  /// - Parameter goesOn: gets how much is done, from 0 to 1. When it returns false, the search stops.
+  /// - Parameter shouldContinue: Receives the progress, from 0 to 1. Return false to cancel the search.
+  /// - Returns: The change, or nil if the value has never changed or the search was canceled.
   package func lastChange(
-    of observed: ObservedValue, while goesOn: (Double) -> Bool = { _ in true }
+    of value: ObservedValue, while shouldContinue: (Double) -> Bool = { _ in true }
   ) -> Change? {
-    let present = playback.world.eventCount
-    var ahead: Playback?
+    let eventCount = playback.world.eventCount
+    var nextSnapshot: Playback?
     for snapshot in snapshots.reversed() {
-      // After a seek into the past, there are also snapshots of the future.
-      guard snapshot.world.eventCount <= present, !playback.position.isPast(of: snapshot.position) else {
+      // Skip any snapshots that are ahead of the playhead.
+      guard snapshot.world.eventCount <= eventCount, !playback.position.isPast(of: snapshot.position) else {
         continue
       }
-      let left = Double((ahead?.world.eventCount ?? present)) / Double(max(1, present))
-      guard goesOn(1 - left) else { return nil }
-      defer { ahead = snapshot }
-      if observed.isCertainlyUnchanged(from: snapshot.world, to: ahead?.world ?? world) { continue }
-      if let change = change(of: observed, from: snapshot, to: ahead) { return change }
+      let remainingFraction =
+        Double(nextSnapshot?.world.eventCount ?? eventCount) / Double(max(1, eventCount))
+      guard shouldContinue(1 - remainingFraction) else { return nil }
+      defer { nextSnapshot = snapshot }
+      if value.isCertainlyUnchanged(from: snapshot.world, to: nextSnapshot?.world ?? world) { continue }
+      if let change = change(of: value, from: snapshot, to: nextSnapshot) { return change }
     }
     return nil
   }
 
-  /// Returns the last change between a snapshot and the next one. Without a next one, the search ends now.
-  private func change(of observed: ObservedValue, from snapshot: Playback, to next: Playback?) -> Change? {
+  /// Returns the last change between `snapshot` and `next`, or up to the playhead if `next` is nil.
+  private func change(of value: ObservedValue, from snapshot: Playback, to next: Playback?) -> Change? {
     let commands = branches.commands
-    let goal = next?.world.eventCount ?? playback.world.eventCount
-    var finder = ChangeFinder(observed)
+    let endCount = next?.world.eventCount ?? playback.world.eventCount
+    var finder = ChangeFinder(value)
     finder.observe(snapshot.world)
     var copy = snapshot
     copy.observer = finder
     copy.applyDue(commands)
-    while copy.world.eventCount < goal, copy.step(commands, limit: nil) {}
+    while copy.world.eventCount < endCount, copy.step(commands, limit: nil) {}
     if next == nil { copy.run(commands, to: playback.position) }
     return (copy.observer as? ChangeFinder)?.last
   }
 
-  /// Moves to the moment just after the event with this record.
+  /// Moves the playhead back to just after the event that produced the trace record at `index`.
   package mutating func seek(toRecord index: Int) {
     guard index < playback.world.traceCount else { return }
     let time = playback.world.traceEvent(index).time
     seek(to: max(.zero, time - .microseconds(1)))
-    // The limit is this instant, because a command between two events must not bring the next event with it.
+    // Don't step past this instant, or a command between two events would pull in the next event too.
     while playback.world.traceCount <= index, playback.step(branches.commands, limit: Position(time)) {}
   }
 }

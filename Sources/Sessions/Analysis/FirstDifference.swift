@@ -1,119 +1,156 @@
 import Engine
 
-/// The first point at which two runs differ: an event happens in only one of them, or the state of a node
-/// differs. A different parameter alone does not count, but its effects do.
+/// The first point at which two runs diverge, either because an event happens in only one of them or because
+/// a node's state differs. A changed setting doesn't count until it has an effect.
 package struct FirstDifference: Sendable {
   package let instant: Instant
-  /// The trace lines at that instant that only one run has.
+  /// The trace records at `instant` that only the left run has.
   package let left: [TraceView]
+  /// The trace records at `instant` that only the right run has.
   package let right: [TraceView]
-  /// The differences between the nodes after that instant.
+  /// How the nodes differ once all the events at `instant` have executed.
   package let nodes: [Difference]
 
-  /// Plays both runs event by event until they differ. Returns nil if they do not differ up to `end`.
+  /// Steps through both runs in lockstep until they diverge. Returns nil if they match up to `end`, or if
+  /// `shouldContinue`, which receives the progress from 0 to 1, returns false.
   static func find(
-    _ left: Run, _ right: Run, until end: Instant, while goesOn: (Double) -> Bool
+    _ left: Run, _ right: Run, until end: Instant, while shouldContinue: (Double) -> Bool
   ) -> FirstDifference? {
-    var a = RunCursor(Playback(left.scenario), left)
-    var b = RunCursor(Playback(right.scenario), right)
-    guard a.world.roster == b.world.roster, a.world.schema.description.name == b.world.schema.description.name
+    var leftCursor = RunCursor(Playback(left.scenario), left)
+    var rightCursor = RunCursor(Playback(right.scenario), right)
+    guard leftCursor.world.roster == rightCursor.world.roster,
+      leftCursor.world.schema.description.name == rightCursor.world.schema.description.name
     else {
       return FirstDifference(instant: .zero, left: [], right: [], nodes: [])
     }
-    var twins = TwinNodes()
-    let length = Double(max(1, end.microseconds))
-    for count in 0... {
-      if count % 1_000 == 0, !goesOn(Double(a.world.now.microseconds) / length) { return nil }
-      let new = a.news()
-      let other = b.news()
-      if let instant = parting(new, other, a.world, b.world, &twins), instant <= end {
+    var comparator = TwinNodes()
+    let totalMicroseconds = Double(max(1, end.microseconds))
+    for stepCount in 0... {
+      if stepCount % 1_000 == 0,
+        !shouldContinue(Double(leftCursor.world.now.microseconds) / totalMicroseconds)
+      {
+        return nil
+      }
+      let leftRecords = leftCursor.news()
+      let rightRecords = rightCursor.news()
+      if let instant = parting(leftRecords, rightRecords, leftCursor.world, rightCursor.world, &comparator),
+        instant <= end
+      {
         return describe(left, right, at: instant)
       }
-      let isMoving = a.step(until: end)
-      let isOtherMoving = b.step(until: end)
-      guard isMoving || isOtherMoving else { break }
+      let didStepLeft = leftCursor.step(until: end)
+      let didStepRight = rightCursor.step(until: end)
+      guard didStepLeft || didStepRight else { break }
     }
-    guard let instant = parting(a.news(), b.news(), a.world, b.world, &twins) else { return nil }
+    guard
+      let instant = parting(
+        leftCursor.news(), rightCursor.news(), leftCursor.world, rightCursor.world, &comparator)
+    else { return nil }
     return describe(left, right, at: instant)
   }
 
-  /// Returns the instant at which the new records of two worlds differ; nil if they do not.
+  /// Compares the new trace records of two worlds and the nodes they involve. Returns the time of the first
+  /// mismatch, or nil if there is none.
   private static func parting(
-    _ new: [Int], _ other: [Int], _ a: any World, _ b: any World, _ twins: inout TwinNodes
+    _ leftRecords: [Int], _ rightRecords: [Int], _ left: any World, _ right: any World,
+    _ comparator: inout TwinNodes
   ) -> Instant? {
-    for (left, right) in zip(new, other) where !isSame(a, left, b, right) {
-      return min(a.traceEvent(left).time, b.traceEvent(right).time)
+    for (leftIndex, rightIndex) in zip(leftRecords, rightRecords)
+    where !isSame(left, leftIndex, right, rightIndex) {
+      return min(left.traceEvent(leftIndex).time, right.traceEvent(rightIndex).time)
     }
-    if new.count > other.count { return a.traceEvent(new[other.count]).time }
-    if other.count > new.count { return b.traceEvent(other[new.count]).time }
-    let touched = Set(new.flatMap { [a.traceEvent($0).node, a.traceEvent($0).other] }.compactMap { $0 })
-    return touched.contains { !twins.areSame($0, a, b) } ? a.now : nil
-  }
-  private static func isSame(_ a: any World, _ left: Int, _ b: any World, _ right: Int) -> Bool {
-    let one = a.traceEvent(left)
-    let two = b.traceEvent(right)
-    guard one.time == two.time, one.kind == two.kind, one.node == two.node, one.other == two.other,
-      one.message == two.message, one.lamport == two.lamport
-    else { return false }
-    return one.kind == .receive || a.traceLine(left).content == b.traceLine(right).content
+    if leftRecords.count > rightRecords.count { return left.traceEvent(leftRecords[rightRecords.count]).time }
+    if rightRecords.count > leftRecords.count {
+      return right.traceEvent(rightRecords[leftRecords.count]).time
+    }
+    let involvedNodes = Set(
+      leftRecords.flatMap { [left.traceEvent($0).node, left.traceEvent($0).other] }.compactMap { $0 })
+    return involvedNodes.contains { !comparator.areSame($0, left, right) } ? left.now : nil
   }
 
-  /// Returns the trace lines at an instant that only one run has, and the differences between nodes after it.
+  private static func isSame(
+    _ left: any World, _ leftIndex: Int, _ right: any World, _ rightIndex: Int
+  ) -> Bool {
+    let leftEvent = left.traceEvent(leftIndex)
+    let rightEvent = right.traceEvent(rightIndex)
+    guard leftEvent.time == rightEvent.time, leftEvent.kind == rightEvent.kind,
+      leftEvent.node == rightEvent.node, leftEvent.other == rightEvent.other,
+      leftEvent.message == rightEvent.message, leftEvent.lamport == rightEvent.lamport
+    else { return false }
+    return leftEvent.kind == .receive
+      || left.traceLine(leftIndex).content == right.traceLine(rightIndex).content
+  }
+
+  /// Replays both runs through `instant` and collects the trace records and node states that differ there.
   private static func describe(
     _ left: Run, _ right: Run, at instant: Instant
   ) -> FirstDifference {
-    var a = Playback(left.scenario)
-    var b = Playback(right.scenario)
-    a.run(left.commands, to: Position(instant))
-    b.run(right.commands, to: Position(instant))
-    let ours = lines(a.world, at: instant)
-    let theirs = lines(b.world, at: instant)
+    var leftPlayback = Playback(left.scenario)
+    var rightPlayback = Playback(right.scenario)
+    leftPlayback.run(left.commands, to: Position(instant))
+    rightPlayback.run(right.commands, to: Position(instant))
+    let leftRecords = lines(leftPlayback.world, at: instant)
+    let rightRecords = lines(rightPlayback.world, at: instant)
     return FirstDifference(
-      instant: instant, left: rest(of: ours, without: theirs), right: rest(of: theirs, without: ours),
-      nodes: a.world.roster.ids.flatMap { Difference.nodes(a.world, b.world, $0) })
+      instant: instant, left: rest(of: leftRecords, without: rightRecords),
+      right: rest(of: rightRecords, without: leftRecords),
+      nodes: leftPlayback.world.roster.ids.flatMap {
+        Difference.nodes(leftPlayback.world, rightPlayback.world, $0)
+      })
   }
+
   private static func lines(_ world: any World, at instant: Instant) -> [TraceView] {
-    let last = stride(from: world.traceCount - 1, through: 0, by: -1).prefix {
+    let indices = stride(from: world.traceCount - 1, through: 0, by: -1).prefix {
       world.traceEvent($0).time >= instant
     }
-    return last.reversed().map { world.traceLine($0) }.filter { !$0.isSetting }
+    return indices.reversed().map { world.traceLine($0) }.filter { !$0.isSetting }
   }
-  private static func rest(of lines: [TraceView], without others: [TraceView]) -> [TraceView] {
+
+  private static func rest(of records: [TraceView], without others: [TraceView]) -> [TraceView] {
     var others = others
-    return lines.filter { line in
-      let place = others.firstIndex {
-        $0.kind == line.kind && $0.node == line.node && $0.other == line.other && $0.content == line.content
+    return records.filter { record in
+      let index = others.firstIndex {
+        $0.kind == record.kind && $0.node == record.node && $0.other == record.other
+          && $0.content == record.content
       }
-      if let place { others.remove(at: place) }
-      return place == nil
+      if let index { others.remove(at: index) }
+      return index == nil
     }
   }
 }
 
 extension TraceView {
-  /// Whether the line records that a parameter was set.
-  fileprivate var isSetting: Bool { if case .set? = command { true } else { false } }
-}
-
-/// Compares the nodes of two worlds. To describe a node takes long, so it is done only after its memory has
-/// changed in one of them.
-private struct TwinNodes {
-  private var same: [NodeID: (NodeMemory, NodeMemory)] = [:]
-
-  mutating func areSame(_ id: NodeID, _ a: any World, _ b: any World) -> Bool {
-    guard id.index < b.roster.count, a.condition(of: id) == b.condition(of: id) else {
-      return Difference.nodes(a, b, id).isEmpty
-    }
-    // A client has nothing but its condition.
-    if a.roster.isClient(id) { return true }
-    if let (left, right) = same[id], a.isUnchanged(left, id), b.isUnchanged(right, id) { return true }
-    guard Difference.nodes(a, b, id).isEmpty else { return false }
-    if let left = a.memory(of: id), let right = b.memory(of: id) { same[id] = (left, right) }
+  fileprivate var isSetting: Bool {
+    guard case .set? = command else { return false }
     return true
   }
 }
 
-/// The playback of one run, and the number of its trace records that were compared.
+/// Compares corresponding nodes in two worlds. Inspecting a node is slow, so it skips nodes whose memory
+/// hasn't changed since they last matched.
+private struct TwinNodes {
+  private var same: [NodeID: (NodeMemory, NodeMemory)] = [:]
+
+  mutating func areSame(_ id: NodeID, _ left: any World, _ right: any World) -> Bool {
+    guard id.index < right.roster.count, left.condition(of: id) == right.condition(of: id) else {
+      return Difference.nodes(left, right, id).isEmpty
+    }
+    // Clients have no fields to compare.
+    if left.roster.isClient(id) { return true }
+    if let (leftMemory, rightMemory) = same[id], left.isUnchanged(leftMemory, id),
+      right.isUnchanged(rightMemory, id)
+    {
+      return true
+    }
+    guard Difference.nodes(left, right, id).isEmpty else { return false }
+    if let leftMemory = left.memory(of: id), let rightMemory = right.memory(of: id) {
+      same[id] = (leftMemory, rightMemory)
+    }
+    return true
+  }
+}
+
+/// Steps through a run and tracks which trace records have already been compared.
 private struct RunCursor {
   private var playback: Playback
   private let commands: [Timed<Command>]
@@ -126,12 +163,14 @@ private struct RunCursor {
     end = run.end
     self.playback.applyDue(commands)
   }
+
   var world: any World { playback.world }
 
   mutating func step(until instant: Instant) -> Bool {
     playback.step(commands, limit: instant == end.instant ? end : Position(instant))
   }
-  /// Returns the records since the last call, without those of parameters that were set.
+
+  /// Returns the indices of the trace records added since the last call, excluding `set` commands.
   mutating func news() -> [Int] {
     defer { seen = world.traceCount }
     return (seen..<world.traceCount).filter {

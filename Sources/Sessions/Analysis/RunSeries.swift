@@ -1,29 +1,28 @@
 import Engine
 
-/// Statistics of a run over simulated time, in buckets of equal width from its start until now.
+/// A time series of a run's statistics, in equal-width buckets of simulated time.
 ///
-/// New records of the trace are read one by one. If a run needs more than `mostBuckets`, each two neighbours
-/// are merged, so that the number of buckets does not grow with the run.
+/// The series is built incrementally from the trace. Whenever it would exceed `maxBuckets`, adjacent buckets
+/// are merged in pairs, so their number stays bounded however long the run gets.
 package struct RunSeries: Sendable {
-  /// The statistics for the times from `width * index` up to, but not including, `width * (index + 1)`.
+  /// The statistics for one interval. Bucket `i` covers `bucketWidth * i ..< bucketWidth * (i + 1)`.
   package struct Bucket: Equatable, Sendable {
-    /// The number of operations that ended, and how many of them succeeded.
+    /// The number of operations that completed, successfully or not.
     package var ended = 0
     package var answered = 0
-    /// The latencies of the operations that succeeded, in microseconds and in no order.
+    /// The latencies of the successful operations, in microseconds, unsorted.
     package var latencies: [Int64] = []
-    /// The maximum number of operations that waited for an answer at the same time.
+    /// The peak number of operations waiting for a response.
     package var waiting = 0
-    /// The maximum number of messages that were in flight at the same time, without duplicates.
+    /// The peak number of messages in flight, not counting duplicates.
     package var inFlight = 0
-    /// The number of events by node and client: starts, sends, receipts, timers, and direct requests.
+    /// The number of boots, sends, receives, timers and direct requests, indexed by node or client ID.
     package var events: [Int]
 
-    /// The share of the ended operations that succeeded, in thousandths; nil if none ended. An operation that
-    /// still waits is not counted.
+    /// The fraction of completed operations that succeeded, in thousandths, or nil if none completed.
     package var availability: Int? { ended == 0 ? nil : answered * 1000 / ended }
 
-    /// Returns a percentile of the latencies (nearest rank) in microseconds; nil if there are none.
+    /// Returns a latency percentile in microseconds, by the nearest-rank method, or nil if there's no data.
     package func latency(percent: Int) -> Int64? {
       guard !latencies.isEmpty else { return nil }
       let rank = max(1, (latencies.count * percent + 99) / 100)
@@ -35,7 +34,8 @@ package struct RunSeries: Sendable {
       ended += next.ended
       answered += next.answered
       latencies += next.latencies
-      (waiting, inFlight) = (max(waiting, next.waiting), max(inFlight, next.inFlight))
+      waiting = max(waiting, next.waiting)
+      inFlight = max(inFlight, next.inFlight)
       for node in events.indices { events[node] += next.events[node] }
     }
   }
@@ -51,29 +51,31 @@ package struct RunSeries: Sendable {
   private var begun = 0
   private var last: TraceEvent?
   private var generation = -1
-  /// The numbers of the operations that have not ended yet.
+  /// The numbers of the operations that are still waiting for a response.
   private var open: [Int] = []
   private var inFlight = 0
 
   package init() {}
 
-  /// Whether everything that has happened in this run has been read.
+  /// Returns true if the series reflects the entire trace of `world`.
   package func isComplete(_ world: any World, generation: Int) -> Bool {
     generation == self.generation && seen == world.traceCount && isPast(of: world)
   }
-  /// Whether this world has the last record that was read.
+
+  /// Returns true if the trace of `world` contains the last record that the series processed.
   private func isPast(of world: any World) -> Bool {
-    last.map { $0.index < world.traceCount && world.traceEvent($0.index) == $0 } ?? true
+    guard let event = last else { return true }
+    return event.index < world.traceCount && world.traceEvent(event.index) == event
   }
 
-  /// Reads at most `mostEvents` new records. It starts again from the first record if the world belongs to
-  /// another run or to an earlier time.
+  /// Processes up to `maxEvents` new trace records. Starts over if `generation` has changed or the world has
+  /// been rewound.
   package mutating func follow(_ world: any World, generation: Int, mostEvents: Int = .max) {
-    let count = world.traceCount
+    let traceCount = world.traceCount
     if generation != self.generation || !isPast(of: world) { self = RunSeries() }
     self.generation = generation
     roster = world.roster.count
-    let end = mostEvents < count - seen ? seen + mostEvents : count
+    let end = mostEvents < traceCount - seen ? seen + mostEvents : traceCount
     while seen < end {
       let event = world.traceEvent(seen)
       reach(event.time)
@@ -81,7 +83,7 @@ package struct RunSeries: Sendable {
       last = event
       seen += 1
     }
-    if seen == count { reach(world.now) }
+    if seen == traceCount { reach(world.now) }
   }
 
   private mutating func read(_ event: TraceEvent, _ world: any World) {
@@ -96,24 +98,26 @@ package struct RunSeries: Sendable {
       open.append(begun)
       begun += 1
     }
-    // An operation that began with this record may also have ended with it, so operations are closed again.
+    // An operation can start and complete in the same record, so check again.
     if event.kind == .outcome { closeOperations(world) }
     buckets[buckets.count - 1].waiting = max(buckets[buckets.count - 1].waiting, open.count)
   }
-  private mutating func count(_ message: MessageName?, _ change: Int) {
+
+  private mutating func count(_ message: MessageName?, _ delta: Int) {
     guard let message, message.original == message else { return }
-    inFlight += change
+    inFlight += delta
     buckets[buckets.count - 1].inFlight = max(buckets[buckets.count - 1].inFlight, inFlight)
   }
+
   private mutating func closeOperations(_ world: any World) {
-    let bucket = buckets.count - 1
+    let bucketIndex = buckets.count - 1
     open.removeAll { number in
       let operation = world.operation(number)
       guard operation.status != .pending, operation.ended.map({ $0 <= seen }) ?? true else { return false }
-      buckets[bucket].ended += 1
-      if operation.isAcknowledged, let returned = operation.returned {
-        buckets[bucket].answered += 1
-        buckets[bucket].latencies.append((returned - operation.invoked).inMicroseconds)
+      buckets[bucketIndex].ended += 1
+      if operation.isAcknowledged, let returnTime = operation.returned {
+        buckets[bucketIndex].answered += 1
+        buckets[bucketIndex].latencies.append((returnTime - operation.invoked).inMicroseconds)
       }
       return true
     }
@@ -122,18 +126,21 @@ package struct RunSeries: Sendable {
   /// Adds buckets until the last one contains `time`.
   private mutating func reach(_ time: Instant) {
     while time.microseconds / width >= Int64(Self.mostBuckets) { halve() }
-    let wanted = Int(time.microseconds / width) + 1
-    while buckets.count < wanted {
+    let requiredCount = Int(time.microseconds / width) + 1
+    while buckets.count < requiredCount {
       var bucket = Bucket(events: Array(repeating: 0, count: roster))
-      (bucket.waiting, bucket.inFlight) = (open.count, inFlight)
+      bucket.waiting = open.count
+      bucket.inFlight = inFlight
       buckets.append(bucket)
     }
   }
+
   private mutating func halve() {
     buckets = merged(by: 2)
     width *= 2
   }
-  /// Returns the buckets merged in groups of `factor`. The last group may have fewer.
+
+  /// Returns the buckets merged in groups of `factor`. The last group may be smaller.
   package func merged(by factor: Int) -> [Bucket] {
     guard factor > 1 else { return buckets }
     return stride(from: 0, to: buckets.count, by: factor).map { first in

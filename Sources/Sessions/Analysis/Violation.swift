@@ -1,54 +1,63 @@
 import Checkers
 import Engine
 
-/// A promise that a run has broken, with the time and with the event or operation that broke it.
+/// A violation of one of a system's guarantees, with its time and cause.
 package struct Violation: Equatable, Sendable {
+  /// The text of the guarantee that was violated.
   package let promise: String
-  /// The time of the event that broke the promise, or the end of the run.
+  /// The time of the offending event, or the end of the run if no single event is responsible.
   package let time: Instant
   package let cause: Cause
-  /// Who took part in the run.
+  /// The run's nodes and clients, for printing their names.
   package let roster: Roster
 
-  /// What broke it. `healed` is the instant from which on all nodes and links were whole.
+  /// What violated the guarantee. In every case, `healedAt` is when the last fault ended, and `otherCount` is
+  /// the number of additional operations with the same problem.
   package indirect enum Cause: Equatable, Sendable {
-    /// The event of a node after which an invariant did not hold any more; nil where there was none.
+    /// An invariant stopped holding after this node event, which is nil if no event was responsible.
     case event(TraceView?)
-    /// Messages multiply: so many events have happened.
+    /// Messages are multiplying without bound.
     case storm(events: Int)
+    /// An acknowledged write can no longer be read.
     case lostWrite(Engine.Operation, others: Int)
+    /// A read missed a write that was acknowledged before the read started.
     case staleRead(Engine.Operation, missed: Engine.Operation?, others: Int)
-    /// What the checker says of a history that is not linearizable.
+    /// The history isn't linearizable. Holds the checker's explanation.
     case disorder(String)
+    /// An eventual invariant still doesn't hold after the system has had time to recover.
     case unmet(healed: Instant)
-    /// What was to happen again and again did not happen for this long.
+    /// Something that must happen at least once every `maxGap` has stopped happening.
     case stopped(gap: Duration, healed: Instant)
+    /// An operation that started after recovery never got a response.
     case unanswered(Engine.Operation, others: Int, healed: Instant)
-    /// All requests of the kind of this one, the last of them, were refused since the system had settled.
+    /// Every request of one kind has been refused since `recoveredAt`. Holds the most recent one.
     case refused(Engine.Operation, settled: Instant, healed: Instant)
   }
 
-  /// A promise that every system makes implicitly.
+  /// An implicit guarantee that applies to every system.
   static let stormPromise = "messages do not multiply without bound"
-  /// A promise that is checked for systems that make it, and for others on request.
+  /// A guarantee that's checked for the systems that declare it, and for others on request.
   package static let orderPromise = HistoryGuarantee.linearizable.promise
 }
 
-/// The result of checking a run against the promises of its system.
+/// The result of checking a run against its system's guarantees.
 package struct RunVerdict: Equatable, Sendable {
-  /// The broken promises, one violation for each, in the order in which they were found.
+  /// One violation for each guarantee that was broken, in the order they were found.
   package private(set) var violations: [Violation] = []
-  /// The reasons why a promise could not be checked, one sentence each.
+  /// Messages explaining why some guarantees couldn't be checked.
   package private(set) var obstacles: [String] = []
-  /// The one of them that says why the search for an order of the operations has no result.
+  /// The entry in `inconclusiveReasons` that explains why the linearizability check gave up, if it did.
   package private(set) var orderObstacle: String?
 
+  /// Checks a finished run.
+  ///
   /// - Parameters:
-  ///   - demandsProgress: Whether the run ends with a healed network and a settled system. Then all clients
-  ///     must be served, and the demands of the system must hold.
-  ///   - demandsOrder: Whether the operations on each key must be linearizable, also if the system does not
-  ///     promise it.
-  ///   - bounds: what the search for an order of the operations may take.
+  ///   - requiresProgress: Whether to check liveness too: clients get responses, eventual invariants hold,
+  ///     and progress continues. This is inconclusive unless all faults have healed and the system has had
+  ///     time to recover.
+  ///   - requiresLinearizability: Whether to check each key for linearizability even if the system doesn't
+  ///     guarantee it.
+  ///   - bounds: The resource limits for the linearizability check.
   package init(
     of world: any World, demandsProgress: Bool, demandsOrder: Bool = false, within bounds: Bounds = .verdict
   ) {
@@ -57,27 +66,27 @@ package struct RunVerdict: Equatable, Sendable {
     let isStorm = world.isStorm
     if isStorm { violations.append(world.storm) }
     if demandsOrder || historyGuarantees.contains(.linearizable) { judgeOrder(world, within: bounds) }
-    if let stop = world.stopReason { obstacles.append(stop.sentence(in: world.roster)) }
+    if let stopReason = world.stopReason { obstacles.append(stopReason.sentence(in: world.roster)) }
     guard demandsProgress, !isStorm, world.stopReason == nil else { return }
-    let (healed, settled) = world.rest
+    let (healedAt, recoveredAt) = world.rest
     obstacles += world.unhealed
-    if obstacles.isEmpty, settled > world.now {
+    if obstacles.isEmpty, recoveredAt > world.now {
       obstacles = [
         "the run ends at \((world.now - .zero).inSeconds); the last fault was over at "
-          + "\((healed - .zero).inSeconds) and \(world.schema.description.name) settles in "
+          + "\((healedAt - .zero).inSeconds) and \(world.schema.description.name) settles in "
           + world.recovery.text
       ]
     }
-    if obstacles.isEmpty { violations += world.unmetProgress(since: settled, healed: healed) }
+    if obstacles.isEmpty { violations += world.unmetProgress(since: recoveredAt, healed: healedAt) }
   }
 
   /// Checks that each key is linearizable.
   private mutating func judgeOrder(_ world: any World, within bounds: Bounds) {
     let (history, report) = Linearizability.check(world.history, of: world, within: bounds)
     orderObstacle = report.obstacle
-    if let orderObstacle { obstacles.append(orderObstacle) }
-    guard let finding = report.findings.first, let stuck = finding.linearization?.stuck else { return }
-    let time = history.calls[stuck].returnedTime.map { Instant(microseconds: $0 / 1_000) } ?? world.now
+    if let reason = orderObstacle { obstacles.append(reason) }
+    guard let finding = report.findings.first, let stuckIndex = finding.linearization?.stuck else { return }
+    let time = history.calls[stuckIndex].returnedTime.map { Instant(microseconds: $0 / 1_000) } ?? world.now
     violations.append(
       Violation(
         promise: Violation.orderPromise, time: time, cause: .disorder(finding.sentence), roster: world.roster)
@@ -86,44 +95,49 @@ package struct RunVerdict: Equatable, Sendable {
 }
 
 extension Bounds {
-  /// The bounds of a search where no clock is read: its steps limit its time.
+  /// The default limits for checking a run. They cap steps instead of time, so verdicts are deterministic.
   package static let verdict = Bounds(steps: 20_000_000)
-  /// The same, as long as somebody waits for the answer.
-  package static func verdict(while isAwaited: @escaping @Sendable () -> Bool) -> Bounds {
-    Bounds(steps: verdict.steps) { !isAwaited() }
+
+  /// Returns the standard limits, but also stops the check once `shouldContinue` returns false.
+  package static func verdict(while shouldContinue: @escaping @Sendable () -> Bool) -> Bounds {
+    Bounds(steps: verdict.steps) { !shouldContinue() }
   }
 }
 
 extension Duration {
-  /// `5.2s`, as a script can have it.
+  /// The exact duration in seconds, in script syntax, such as `5.2s`.
   package var inSeconds: String {
-    let (whole, rest) = inMicroseconds.quotientAndRemainder(dividingBy: 1_000_000)
-    guard rest != 0 else { return "\(whole)s" }
-    var decimals = String(rest + 1_000_000).dropFirst()
+    let (wholeSeconds, remainder) = inMicroseconds.quotientAndRemainder(dividingBy: 1_000_000)
+    guard remainder != 0 else { return "\(wholeSeconds)s" }
+    var decimals = String(remainder + 1_000_000).dropFirst()
     while decimals.hasSuffix("0") { decimals.removeLast() }
-    return "\(whole).\(decimals)s"
+    return "\(wholeSeconds).\(decimals)s"
   }
 }
 
 extension World {
-  // MARK: After every event
+  // MARK: Invariants
 
   fileprivate var brokenInvariants: [Violation] {
     guard !violations.isEmpty else { return [] }
     return (0..<traceCount).filter { traceKind($0) == .violation }.compactMap { index in
-      let line = traceLine(index)
-      guard case .violation(let promise) = line.content else { return nil }
-      return violation(of: promise, at: line.time, .event(event(before: index)))
+      let record = traceLine(index)
+      guard case .violation(let guarantee) = record.content else { return nil }
+      return violation(of: guarantee, at: record.time, .event(event(before: index)))
     }
   }
-  private func violation(of promise: String, at time: Instant? = nil, _ cause: Violation.Cause) -> Violation {
-    Violation(promise: promise, time: time ?? now, cause: cause, roster: roster)
+
+  private func violation(
+    of guarantee: String, at time: Instant? = nil, _ cause: Violation.Cause
+  ) -> Violation {
+    Violation(promise: guarantee, time: time ?? now, cause: cause, roster: roster)
   }
 
-  /// Returns the event that broke a promise, such as `n2 received n1>n2 syncLog#3`; nil if no event did.
-  private func event(before violation: Int) -> TraceView? {
-    let time = traceEvent(violation).time
-    for index in stride(from: violation - 1, through: 0, by: -1) {
+  /// Returns the node event that led to the violation at `violationIndex` in the trace, such as `n2 received
+  /// n1>n2 syncLog#3`. Returns nil if there wasn't one.
+  private func event(before violationIndex: Int) -> TraceView? {
+    let time = traceEvent(violationIndex).time
+    for index in stride(from: violationIndex - 1, through: 0, by: -1) {
       let event = traceEvent(index)
       guard event.time == time, event.kind != .command else { return nil }
       switch event.kind {
@@ -136,35 +150,41 @@ extension World {
 
   fileprivate var storm: Violation { violation(of: Violation.stormPromise, .storm(events: eventCount)) }
 
-  // MARK: At every moment
+  // MARK: History guarantees
 
-  /// Returns the violation with the first operation that breaks a promise in the present state. The order of
-  /// all operations is judged elsewhere.
-  fileprivate func violation(of monitor: HistoryGuarantee) -> Violation? {
-    switch monitor {
+  /// Returns a violation for the first operation that breaks `guarantee`, if any. Linearizability is checked
+  /// separately.
+  fileprivate func violation(of guarantee: HistoryGuarantee) -> Violation? {
+    switch guarantee {
     case .lostAcked:
-      let lost = operations(with: "survives", false)
-      return lost.first.map { violation(of: monitor.promise, .lostWrite($0, others: lost.count - 1)) }
+      let lostWrites = operations(with: "survives", false)
+      return lostWrites.first.map {
+        violation(of: guarantee.promise, .lostWrite($0, others: lostWrites.count - 1))
+      }
     case .staleReads:
-      let stale = operations(with: "stale", true)
-      guard let first = stale.first else { return nil }
-      let missed = write(missedBy: first)
-      return violation(of: monitor.promise, .staleRead(first, missed: missed, others: stale.count - 1))
+      let staleReads = operations(with: "stale", true)
+      guard let first = staleReads.first else { return nil }
+      let missedWrite = write(missedBy: first)
+      return violation(
+        of: guarantee.promise, .staleRead(first, missed: missedWrite, others: staleReads.count - 1))
     case .linearizable: return nil
     }
   }
-  /// The latest write that was acknowledged before a read began and is missing from its answer.
+
+  /// Returns the latest write that was acknowledged before `read` started but is missing from its response.
   private func write(missedBy read: Engine.Operation) -> Engine.Operation? {
-    var seen = [read.output]
-    // Where a key keeps all its writes, a read returns the list of them.
-    if !schema.keepsOnlyLastWrite, case .list(let values)? = read.output { seen = values }
+    var readValues = [read.output]
+    // If a key accumulates its writes, a read returns all of them as a list.
+    if !schema.keepsOnlyLastWrite, case .list(let values)? = read.output { readValues = values }
     return history.last { write in
-      guard write.effect == .write, write.key == read.key, write.isAcknowledged, let returned = write.returned
+      guard write.effect == .write, write.key == read.key, write.isAcknowledged,
+        let returnTime = write.returned
       else { return false }
-      return returned <= read.invoked && !seen.contains(write.input)
+      return returnTime <= read.invoked && !readValues.contains(write.input)
     }
   }
-  /// Returns the operations that have this value in a column of their table.
+
+  /// Returns the operations whose row in the `ops` table has `value` in `column`.
   private func operations(with column: String, _ value: Bool) -> [Engine.Operation] {
     guard let table = schema.tables.first(where: { $0.name == "ops" }), let index = table.index(of: column),
       let rows = rows(of: "ops")
@@ -172,44 +192,49 @@ extension World {
     return history.filter { rows[$0.number][index] == .bool(value) }
   }
 
-  // MARK: In the end
+  // MARK: Liveness
 
-  /// The time at which the last fault ended, and the time by which the system has settled after it.
-  fileprivate var rest: (healed: Instant, settled: Instant) {
-    var last = nodes.map(\.since).max() ?? .zero
-    let place = schema.tables.first { $0.name == "faults" }?.index(of: "at")
-    if let place, case .time(let time)? = rows(of: "faults")?.last?[place] { last = max(last, .zero + time) }
-    return (last, last + recovery)
+  /// When the last fault ended, and when the system should have recovered from it.
+  fileprivate var rest: (healedAt: Instant, recoveredAt: Instant) {
+    var healedAt = nodes.map(\.since).max() ?? .zero
+    let timeColumn = schema.tables.first { $0.name == "faults" }?.index(of: "at")
+    if let timeColumn, case .time(let time)? = rows(of: "faults")?.last?[timeColumn] {
+      healedAt = max(healedAt, .zero + time)
+    }
+    return (healedAt, healedAt + recovery)
   }
 
-  /// The recurrences that have stopped: a copy of the run goes on for their gap, and they do not happen.
+  /// The progress properties whose counts don't increase when a copy of the world runs for another `maxGap`.
   private var stopped: [ProgressPropertySchema] {
     schema.guarantees.progressProperties.enumerated().filter { index, property in
-      var later = self
+      var future = self
       let end = now + property.gap
-      later.run(until: end)
-      return later.progressProperties[index] <= progressProperties[index]
+      future.run(until: end)
+      return future.progressProperties[index] <= progressProperties[index]
     }.map(\.element)
   }
 
-  fileprivate func unmetProgress(since settled: Instant, healed: Instant) -> [Violation] {
+  fileprivate func unmetProgress(since recoveredAt: Instant, healed: Instant) -> [Violation] {
     var violations = unmetEventualInvariants.map { violation(of: $0, .unmet(healed: healed)) }
     violations += stopped.map { violation(of: $0.promise, .stopped(gap: $0.gap, healed: healed)) }
-    let asked = history.filter { $0.invoked >= settled && $0.invoked + roster.grace <= now }
-    let unanswered = asked.filter { $0.status != .ok && $0.status != .refused }
-    if let first = unanswered.first {
+    // Only consider operations that started after recovery and have had time to finish.
+    let operations = history.filter { $0.invoked >= recoveredAt && $0.invoked + roster.grace <= now }
+    let unansweredOperations = operations.filter { $0.status != .ok && $0.status != .refused }
+    if let first = unansweredOperations.first {
       violations.append(
         violation(
           of: "every operation is answered once all faults heal",
-          .unanswered(first, others: unanswered.count - 1, healed: healed)))
+          .unanswered(first, others: unansweredOperations.count - 1, healed: healed)))
     }
     for request in schema.requests where !request.mayBeRefused {
-      let same = asked.filter { $0.kind == request.kind }
-      guard let last = same.last, same.allSatisfy({ $0.status == .refused }) else { continue }
+      let operationsOfKind = operations.filter { $0.kind == request.kind }
+      guard let last = operationsOfKind.last, operationsOfKind.allSatisfy({ $0.status == .refused }) else {
+        continue
+      }
       violations.append(
         violation(
           of: "each kind of request is served once all faults heal",
-          .refused(last, settled: settled, healed: healed)))
+          .refused(last, settled: recoveredAt, healed: healed)))
     }
     return violations
   }

@@ -1,22 +1,22 @@
 import Checkers
 import Engine
 
-/// Runs a system under random faults, with one fault plan for each seed, and checks its promises.
+/// A chaos test, which runs a system under a random fault plan for each seed and checks its guarantees.
 package struct Chaos: Sendable {
   package let entry: SystemEntry
   package let end: Instant
-  /// The commands that set parameters at the start of each run.
+  /// The `set` commands applied at the start of each run.
   package let settings: [Command]
-  /// The kinds of fault that plans may contain; nil for all that the system claims to survive.
+  /// The kinds of fault to inject, or nil for every kind that the system claims to survive.
   package let kinds: [FaultKind]?
-  /// Whether the operations of each run must also be linearizable.
+  /// Whether to check linearizability even if the system doesn't guarantee it.
   package let demandsOrder: Bool
-  /// Why the system itself expects a violation with these settings; nil if it expects none.
+  /// Explains how these settings break the system's assumptions, or nil if they don't.
   package let unmetAssumption: String?
-  /// How long the system needs with these settings to recover after the last fault.
+  /// How long the system gets to recover after the last fault.
   private let settling: Duration
 
-  /// - Parameter end: How long each run lasts; nil for a minute, or longer where the settings need more time.
+  /// - Parameter end: When each run ends. Defaults to 60 s, or later if the settings require more time.
   package init(
     _ entry: SystemEntry, until end: Instant? = nil, settings: [Command] = [], kinds: [FaultKind]? = nil,
     demandsOrder: Bool = false
@@ -29,27 +29,35 @@ package struct Chaos: Sendable {
     var world = entry.make(Setup(seed: 0, roster: roster))
     for setting in settings { world.replay(setting, by: .script) }
     unmetAssumption = world.unmetAssumption
-    let least = PlanPhases.least(settling: world.recovery, grace: roster.grace)
-    // In a run that was asked to be shorter, progress is not judged.
-    settling = end.map { $0 - .zero < least } == true ? entry.schema.guarantees.settling : world.recovery
-    // A run of exactly the shortest length would have no time for faults.
-    self.end = end ?? .zero + (least <= .seconds(50) ? .seconds(60) : least + .seconds(30))
+    let minDuration = PlanPhases.least(settling: world.recovery, grace: roster.grace)
+    if let end, end - .zero < minDuration {
+      // The run is too short to recover with these settings, so plan with the default recovery time.
+      // Liveness won't be checked.
+      settling = entry.schema.guarantees.settling
+    } else {
+      settling = world.recovery
+    }
+    // Add slack, since a run of the minimum length would leave almost no time for faults.
+    let defaultDuration: Duration = minDuration <= .seconds(50) ? .seconds(60) : minDuration + .seconds(30)
+    self.end = end ?? .zero + defaultDuration
   }
 
   /// How long each run lasts, such as `60s`.
   package var length: String { (end - .zero).inSeconds }
 
-  /// All nodes and clients of the system's description, or as many nodes as `settings` say.
+  /// The system's default nodes and clients, resized if `settings` sets the node count.
   package var roster: Roster { entry.schema.roster(with: settings) }
 
+  /// Generates the fault plan for `seed`.
   package func plan(_ seed: UInt64) throws(PlanTooShort) -> FaultPlan { try plan(seed, kinds) }
+
   private func plan(_ seed: UInt64, _ kinds: [FaultKind]?) throws(PlanTooShort) -> FaultPlan {
     try FaultPlan(
       seed: seed, schema: entry.schema, roster: roster, until: end, kinds: kinds, settling: settling)
   }
 
-  /// Plays a plan in a run whose random numbers come from `seed`. If `isWhole` is false, the run stops as
-  /// soon as an invariant is broken.
+  /// Executes `plan` in a new world seeded with `seed`. If `continuesAfterViolation` is false, the run stops
+  /// soon after an invariant is violated.
   package func play(
     _ plan: FaultPlan, seed: UInt64, isWhole: Bool = true, within bounds: Bounds = .verdict
   ) -> PlannedRun {
@@ -58,44 +66,50 @@ package struct Chaos: Sendable {
       within: bounds)
   }
 
-  /// A seed whose run broke a promise.
+  /// A seed whose run violated a guarantee.
   package struct FailingSeed: Sendable {
     package let seed: UInt64
     package let violation: Violation
-    /// The commands up to the violation, with which a script can repeat the run.
+    /// The commands leading up to the violation. Running them as a script reproduces it.
     package let commands: [Timed<Command>]
   }
 
-  /// Returns the first promise that the plan of a seed breaks; nil if it breaks none, or if nobody waits for
-  /// the answer any more, as `bounds` tells.
+  /// Runs the fault plan for `seed` and checks the result.
+  ///
+  /// - Returns: The first violation, or nil if there was none or the time limit in `bounds` expired.
+  /// - Throws: A `ChaosError` if the run can't produce a meaningful verdict.
   package func failure(
     of seed: UInt64, within bounds: Bounds = .verdict
   ) throws(ChaosObstacle) -> FailingSeed? {
     let plan: FaultPlan
-    do { plan = try self.plan(seed) } catch { throw .tooShort(error) }
+    do {
+      plan = try self.plan(seed)
+    } catch {
+      throw .tooShort(error)
+    }
     let run = play(plan, seed: seed, isWhole: false, within: bounds)
     guard !run.isCut else { return nil }
-    let demandsProgress = run.world.violations.isEmpty
+    let requiresProgress = run.world.violations.isEmpty
     let verdict = RunVerdict(
-      of: run.world, demandsProgress: demandsProgress, demandsOrder: demandsOrder, within: bounds)
+      of: run.world, demandsProgress: requiresProgress, demandsOrder: demandsOrder, within: bounds)
     guard let violation = verdict.violations.first else {
-      if let stop = run.world.stopReason { throw .tooLarge(stop.sentence(in: roster)) }
+      if let stopReason = run.world.stopReason { throw .tooLarge(stopReason.sentence(in: roster)) }
       if let reason = verdict.orderObstacle, !bounds.isTimeOver() { throw .undecided(reason) }
       return nil
     }
-    if let promise = promiseBrokenAnyway(with: seed, violation) {
-      throw .dials(changedDials, promise: promise)
+    if let guarantee = promiseBrokenAnyway(with: seed, violation) {
+      throw .dials(changedDials, promise: guarantee)
     }
     return FailingSeed(seed: seed, violation: violation, commands: run.commands)
   }
 
-  /// The settings that change how much or how long, such as `heartbeat 1s`. The others choose a rule, and
-  /// some rules are mistakes that chaos is to find.
+  /// The numeric settings that differ from their defaults, such as `heartbeat 1s`. Other settings are
+  /// excluded because they select behavior, including the deliberate bugs that chaos testing should find.
   private var changedDials: [String] {
     settings.compactMap { setting in
       guard case .set(let name, let value) = setting,
-        let usual = entry.schema.parameters.first(where: { $0.name == name }), !usual.isNodeCount,
-        value != usual.value
+        let parameter = entry.schema.parameters.first(where: { $0.name == name }), !parameter.isNodeCount,
+        value != parameter.value
       else { return nil }
       switch value {
       case .int, .time: return "\(name) \(value)"
@@ -104,50 +118,50 @@ package struct Chaos: Sendable {
     }
   }
 
-  /// Returns the promise that the run of this seed breaks without any fault too; nil if it keeps them, or if
-  /// the violation is not about progress. Then the faults are not the reason, but the settings.
+  /// If `violation` is a liveness violation, reruns the seed with no faults and returns the liveness
+  /// guarantee that still fails, if any. Such a failure is caused by the settings rather than the faults.
   private func promiseBrokenAnyway(with seed: UInt64, _ violation: Violation) -> String? {
-    guard violation.isMissingProgress, !changedDials.isEmpty, let calm = try? plan(seed, []) else {
+    guard violation.isMissingProgress, !changedDials.isEmpty, let faultFreePlan = try? plan(seed, []) else {
       return nil
     }
-    let verdict = RunVerdict(of: play(calm, seed: seed).world, demandsProgress: true)
+    let verdict = RunVerdict(of: play(faultFreePlan, seed: seed).world, demandsProgress: true)
     return verdict.violations.first(where: \.isMissingProgress)?.promise
   }
 
-  /// Returns the run of a script with the same settings and this seed.
+  /// Builds a run of `script` with this test's settings and the given seed.
   package func run(_ script: Script, seed: UInt64) -> Run {
-    let start = settings.map { Timed(Position.start, $0) }
+    let initialCommands = settings.map { Timed(Position.start, $0) }
     let scenario = Scenario(
-      system: entry, seed: seed, roster: roster, script: start + script.commands)
+      system: entry, seed: seed, roster: roster, script: initialCommands + script.commands)
     return Run(name: "script", scenario: scenario, branches: Branches(end: script.until ?? Position(end)))
   }
 }
 
-/// Why chaos cannot say whether a system keeps its promises. `description` is the error message.
+/// An error that prevents a chaos test from reaching a verdict. `description` is the message for the user.
 package enum ChaosObstacle: Error, Equatable, Sendable, CustomStringConvertible {
   case tooShort(PlanTooShort)
-  /// The run became too large; the sentence says what to do.
+  /// The run exceeded its size limit. The message suggests a fix.
   case tooLarge(String)
-  /// The search for an order of the operations has no result, for this reason.
+  /// The linearizability check gave up for the given reason.
   case undecided(String)
-  /// These parameters cannot work together: the system breaks the promise without any fault.
+  /// With these settings, the system violates the guarantee even without faults.
   case dials([String], promise: String)
 
   package var description: String {
     switch self {
     case .tooShort(let error): error.description
-    case .tooLarge(let sentence): sentence
+    case .tooLarge(let message): message
     case .undecided(let reason):
       "couldn't determine whether the run is linearizable: \(reason); a shorter run is easier to check"
-    case .dials(let dials, let promise):
-      dials.joined(separator: " and ") + " cannot work " + (dials.count == 1 ? "here" : "together")
-        + ": this is violated even without faults: \(promise)"
+    case .dials(let settings, let guarantee):
+      settings.joined(separator: " and ") + " cannot work " + (settings.count == 1 ? "here" : "together")
+        + ": this is violated even without faults: \(guarantee)"
     }
   }
 }
 
 extension Violation {
-  /// Whether something did not happen that has to happen once everything is healed.
+  /// Whether the system failed to make progress after all faults had healed.
   fileprivate var isMissingProgress: Bool {
     switch cause {
     case .unmet, .stopped, .unanswered, .refused: true

@@ -1,13 +1,16 @@
 import Engine
 
-/// A line that a chaos run prints. `ChaosSum` parses these lines to merge several reports.
+/// A line of output from `netsplit chaos`. `MergedChaosReport` parses these to combine several reports.
 package enum ChaosLine: Equatable, Sendable {
-  /// The first line, with the job and its seeds.
+  /// The first line, which identifies the job and its seeds.
   case head(job: String, seeds: Range<UInt64>, shard: Shard)
+  /// A seed that violated a guarantee.
   case violated(UInt64, sentence: String)
-  /// The command that repeats the run of the seed, and the one that shows it on the screen.
-  case reproduce(String), show(String)
-  /// The last line, with the number of the shard's seeds that were run. Seeds run in order.
+  /// The shell command that reproduces the preceding violation.
+  case reproduce(String)
+  /// The shell command that opens the violating run interactively.
+  case show(String)
+  /// The last line, which says how many of the shard's seeds were run. Seeds always run in order.
   case done(UInt64, of: UInt64, violated: Int)
 
   package var text: String {
@@ -15,15 +18,15 @@ package enum ChaosLine: Equatable, Sendable {
     case .head(let job, let seeds, let shard):
       "chaos: \(job); seeds \(seeds.lowerBound)..<\(seeds.upperBound)"
         + (shard == .whole ? "" : ", shard \(shard.text)")
-    case .violated(let seed, let sentence): "seed \(seed): \(sentence)"
+    case .violated(let seed, let message): "seed \(seed): \(message)"
     case .reproduce(let command): "reproduce: \(command)"
     case .show(let command): "show: \(command)"
-    case .done(let count, let total, let violated):
-      "chaos: \(count) of \(total) seeds, \(violated) violated" + (count < total ? ", ended early" : "")
+    case .done(let count, let total, let violationCount):
+      "chaos: \(count) of \(total) seeds, \(violationCount) violated" + (count < total ? ", ended early" : "")
     }
   }
 
-  /// Returns nil for any other line, such as a line of a script.
+  /// Parses a line of output. Returns nil for anything else, such as a line of a shrunk script.
   package init?(parsing text: String) {
     if let match = text.wholeMatch(of: /chaos: (.*); seeds ([0-9.<]+)(, shard ([0-9\/]+))?/) {
       guard let seeds = try? Range(seeds: String(match.2)),
@@ -31,10 +34,10 @@ package enum ChaosLine: Equatable, Sendable {
       else { return nil }
       self = .head(job: String(match.1), seeds: seeds, shard: shard)
     } else if let match = text.wholeMatch(of: /chaos: ([0-9]+) of ([0-9]+) seeds, ([0-9]+) violated.*/) {
-      guard let count = UInt64(match.1), let total = UInt64(match.2), let violated = Int(match.3) else {
+      guard let count = UInt64(match.1), let total = UInt64(match.2), let violationCount = Int(match.3) else {
         return nil
       }
-      self = .done(count, of: total, violated: violated)
+      self = .done(count, of: total, violated: violationCount)
     } else if let match = text.wholeMatch(of: /seed ([0-9]+): (.*)/), let seed = UInt64(match.1) {
       self = .violated(seed, sentence: String(match.2))
     } else if let match = text.wholeMatch(of: /reproduce: (.*)/) {
@@ -47,18 +50,20 @@ package enum ChaosLine: Equatable, Sendable {
   }
 }
 
-/// The merged results of several chaos runs of the same job.
+/// The combined results of several runs of the same chaos job, such as its shards.
 package struct ChaosSum: Sendable {
+  /// A seed that violated a guarantee, as reported in the output.
   package struct Violated: Equatable, Sendable {
     package let seed: UInt64
     package let sentence: String
     package var reproduce: String?
     package var show: String?
   }
+
   package private(set) var job: String?
-  /// The seeds with a violation, each of them once.
+  /// The failures, with at most one per seed.
   package private(set) var violated: [Violated] = []
-  /// The ranges of seeds that should be run.
+  /// The seed ranges that the job is expected to cover.
   private var ranges: [Range<UInt64>] = []
   private var runs: [(seeds: Range<UInt64>, shard: Shard, count: UInt64)] = []
 
@@ -67,80 +72,98 @@ package struct ChaosSum: Sendable {
   /// The maximum number of seeds that can be merged.
   static let mostSeeds: UInt64 = 1 << 28
 
-  /// Adds the output of one or more chaos runs. If the last one has no end, its seeds count as missing.
-  /// - Throws: A diagnostic if the lines are not from a chaos run, or are from another job.
+  /// Merges in the output of one or more chaos runs. The seeds of a run with no summary line count as
+  /// missing.
+  ///
+  /// - Throws: A diagnostic if the lines aren't chaos output or belong to a different job.
   package mutating func add(_ lines: [String]) throws(Diagnostic) {
-    var open: (seeds: Range<UInt64>, shard: Shard)?
+    var currentRun: (seeds: Range<UInt64>, shard: Shard)?
     for (index, text) in lines.enumerated() {
-      func problem(_ message: String) -> Diagnostic { Diagnostic(line: index + 1, column: 1, message) }
+      func diagnostic(_ message: String) -> Diagnostic { Diagnostic(line: index + 1, column: 1, message) }
       guard let line = ChaosLine(parsing: text) else { continue }
       if case .head(let job, let seeds, let shard) = line {
         guard self.job ?? job == job else {
-          throw problem("this is from a different job: \(quotedForMessage(job)), not \(self.job ?? "")")
+          throw diagnostic("this is from a different job: \(quotedForMessage(job)), not \(self.job ?? "")")
         }
         self.job = job
-        open = (seeds, shard)
+        currentRun = (seeds, shard)
         if !ranges.contains(seeds) { ranges.append(seeds) }
         guard let low = ranges.map(\.lowerBound).min(), let high = ranges.map(\.upperBound).max(),
           high - low <= Self.mostSeeds
-        else { throw problem("more than \(Self.mostSeeds) seeds, too many to merge") }
+        else { throw diagnostic("more than \(Self.mostSeeds) seeds, too many to merge") }
         continue
       }
-      guard let run = open else { throw problem("the first line of a chaos run is missing above this one") }
+      guard let run = currentRun else {
+        throw diagnostic("the first line of a chaos run is missing above this one")
+      }
       switch line {
       case .head: break
-      case .violated(let seed, let sentence): note(Violated(seed: seed, sentence: sentence))
+      case .violated(let seed, let message): note(Violated(seed: seed, sentence: message))
       case .reproduce(let command):
-        if let last = violated.indices.last, violated[last].reproduce == nil {
-          violated[last].reproduce = command
+        if let lastIndex = violated.indices.last, violated[lastIndex].reproduce == nil {
+          violated[lastIndex].reproduce = command
         }
       case .show(let command):
-        if let last = violated.indices.last, violated[last].show == nil { violated[last].show = command }
+        if let lastIndex = violated.indices.last, violated[lastIndex].show == nil {
+          violated[lastIndex].show = command
+        }
       case .done(let count, let total, _):
         guard total == run.shard.share(of: UInt64(run.seeds.count)), count <= total else {
-          throw problem("these counts don't match shard \(run.shard.text)")
+          throw diagnostic("these counts don't match shard \(run.shard.text)")
         }
         runs.append((run.seeds, run.shard, count))
-        open = nil
+        currentRun = nil
       }
     }
     guard job != nil else { throw Diagnostic(line: 1, column: 1, "expected the output of `netsplit chaos`") }
   }
 
-  private mutating func note(_ new: Violated) {
-    if !violated.contains(where: { $0.seed == new.seed }) { violated.append(new) }
+  private mutating func note(_ failure: Violated) {
+    if !violated.contains(where: { $0.seed == failure.seed }) { violated.append(failure) }
   }
 
-  /// The number of seeds that were run, the seeds that are missing, and those that were run more than once.
-  package var coverage: (run: UInt64, of: UInt64, missing: [Range<UInt64>], twice: [Range<UInt64>]) {
+  /// How completely a set of reports covers its job's seeds.
+  package struct Coverage: Sendable {
+    /// The number of distinct seeds that were run.
+    package let run: UInt64
+    /// The number of seeds in the job.
+    package let of: UInt64
+    /// The seeds that were never run.
+    package let missing: [Range<UInt64>]
+    /// The seeds that were run more than once.
+    package let twice: [Range<UInt64>]
+  }
+
+  package var coverage: Coverage {
     guard let low = ranges.map(\.lowerBound).min(), let high = ranges.map(\.upperBound).max() else {
-      return (0, 0, [], [])
+      return Coverage(run: 0, of: 0, missing: [], twice: [])
     }
-    var counts = [UInt8](repeating: 0, count: Int(high - low))
-    var wanted = counts
-    for range in ranges { for seed in range { wanted[Int(seed - low)] = 1 } }
+    var runCounts = [UInt8](repeating: 0, count: Int(high - low))
+    var isExpected = [Bool](repeating: false, count: runCounts.count)
+    for range in ranges {
+      for seed in range { isExpected[Int(seed - low)] = true }
+    }
     for run in runs {
       for index in 0..<run.count {
-        let place = Int(run.shard.seed(index, of: run.seeds) - low)
-        counts[place] = min(2, counts[place] + 1)
+        let offset = Int(run.shard.seed(index, of: run.seeds) - low)
+        runCounts[offset] = min(2, runCounts[offset] + 1)
       }
     }
-    func stretches(_ isIn: (Int) -> Bool) -> [Range<UInt64>] {
-      var found: [Range<UInt64>] = []
-      for index in counts.indices where isIn(index) {
+    func seedRanges(_ isIncluded: (Int) -> Bool) -> [Range<UInt64>] {
+      var result: [Range<UInt64>] = []
+      for index in runCounts.indices where isIncluded(index) {
         let seed = low + UInt64(index)
-        if let last = found.last, last.upperBound == seed {
-          found[found.count - 1] = last.lowerBound..<(seed + 1)
+        if let last = result.last, last.upperBound == seed {
+          result[result.count - 1] = last.lowerBound..<(seed + 1)
         } else {
-          found.append(seed..<(seed + 1))
+          result.append(seed..<(seed + 1))
         }
       }
-      return found
+      return result
     }
-    return (
-      UInt64(counts.count { $0 > 0 }), UInt64(wanted.count { $0 > 0 }),
-      stretches { wanted[$0] == 1 && counts[$0] == 0 }, stretches { counts[$0] > 1 }
-    )
+    return Coverage(
+      run: UInt64(runCounts.count { $0 > 0 }), of: UInt64(isExpected.count { $0 }),
+      missing: seedRanges { isExpected[$0] && runCounts[$0] == 0 }, twice: seedRanges { runCounts[$0] > 1 })
   }
 
   package var sortedViolations: [Violated] { violated.sorted { $0.seed < $1.seed } }

@@ -1,10 +1,11 @@
 import Engine
 
-/// Draws random faults of one kind. Times are whole milliseconds within the plan's fault phase.
+/// Generates the random faults of one kind for a fault plan. All times are in whole milliseconds.
 struct FaultGenerator {
   var random: Random
   let roster: Roster
   let schema: Schema
+  /// When the fault phase ends.
   let end: Int64
   private(set) var steps: [Timed<FaultPlan.Step>] = []
 
@@ -15,7 +16,7 @@ struct FaultGenerator {
     self.end = end
   }
 
-  /// Draws all faults of one kind.
+  /// Appends faults of the given kind to `steps`.
   mutating func draw(_ kind: FaultKind) {
     switch kind {
     case .crash: crashes(.plain)
@@ -51,6 +52,7 @@ struct FaultGenerator {
       }
     }
   }
+
   /// Restarts a replica with an empty disk, usually before anyone notices that it was gone. There is only one
   /// victim, because no replication protocol survives losing every copy.
   private mutating func reimages() {
@@ -60,9 +62,11 @@ struct FaultGenerator {
       give(.restart(victim), at: min(episode.end, episode.start + scale(1, 500)))
     }
   }
+
   private mutating func freezes() {
     for episode in episodes() { give(.freeze(node(), for: episode.length), at: episode.start) }
   }
+
   private mutating func slowness() {
     for episode in episodes() {
       let victim = node()
@@ -70,6 +74,7 @@ struct FaultGenerator {
       give(.slow(victim, times: 1), at: episode.end)
     }
   }
+
   private mutating func clocks() {
     for episode in episodes() {
       let victim = node()
@@ -90,26 +95,31 @@ struct FaultGenerator {
       switch below(nodes.count > 2 ? 6 : 3) {
       case 0: part([[order[0]], Array(order[1...])], episode)
       case 1: part([Array(order[..<size]), Array(order[size...])], episode)
-      case 2:  // one way: the first group cannot send to the second
-        for from in order[..<size] { for to in order[size...] { cut(.one(from: from, to: to), episode) } }
+      case 2:  // Asymmetric: the first group can't send to the second.
+        for from in order[..<size] {
+          for to in order[size...] { cut(.one(from: from, to: to), episode) }
+        }
       case 3: part([Array(order[..<half]), Array(order[half...])], episode)
-      case 4: part([Array(order[...half]), Array(order[half...])], episode)  // one node bridges both sides
+      case 4: part([Array(order[...half]), Array(order[half...])], episode)  // One node bridges both sides.
       default:
-        let places = order.map { ($0, below(3)) }
-        let sides = (0..<3).map { side in places.filter { $0.1 == side }.map(\.0) }.filter { !$0.isEmpty }
+        var sides: [[NodeID]] = [[], [], []]
+        for id in order { sides[below(3)].append(id) }
+        sides.removeAll(where: \.isEmpty)
         if sides.count > 1 { part(sides, episode) }
       }
     }
   }
-  /// Partitions the network. A client is on the side of its nearest node, but sometimes on a random side.
+
+  /// Partitions the network for an episode. Clients usually join their nearest node's side, but one in five
+  /// joins a random side.
   private mutating func part(_ sides: [[NodeID]], _ episode: Episode) {
     var sides = sides
     for client in clients {
-      let near = roster.near(client)
+      let nearNode = roster.near(client)
       if isOne(in: 5) {
         sides[below(sides.count)].append(client)
       } else {
-        for side in sides.indices where sides[side].contains(where: { $0 == near }) {
+        for side in sides.indices where sides[side].contains(where: { $0 == nearNode }) {
           sides[side].append(client)
         }
       }
@@ -117,13 +127,18 @@ struct FaultGenerator {
     give(.partition(sides), at: episode.start)
     give(.heal, at: episode.end)
   }
+
   private mutating func cuts() {
-    for episode in episodes() { if let links = link() { cut(links, episode) } }
+    for episode in episodes() {
+      if let links = link() { cut(links, episode) }
+    }
   }
+
   private mutating func cut(_ links: LinkSet, _ episode: Episode) {
     give(.cut(links), at: episode.start)
     give(.mend(links), at: episode.end)
   }
+
   private mutating func kindCuts() {
     let messageKinds = schema.messageKinds
     guard !messageKinds.isEmpty else { return }
@@ -134,11 +149,14 @@ struct FaultGenerator {
       give(.mend(links, kind: kind), at: episode.end)
     }
   }
+
   private mutating func clogs() {
     for episode in episodes() {
       if let links = link() { give(.clog(links, for: episode.length), at: episode.start) }
     }
   }
+
+  /// Cuts several links one by one, then restores them in a different random order.
   private mutating func swizzles() {
     for episode in episodes() {
       let links = (0..<(2 + below(min(10, 2 * nodes.count)))).compactMap { _ in link() }
@@ -148,42 +166,51 @@ struct FaultGenerator {
       }
     }
   }
+
   private mutating func delays() {
     for episode in episodes() {
       guard let links = someLinks() else { return }
-      let middle = scale(1, 2_000) * 1_000
+      let typicalMicroseconds = scale(1, 2_000) * 1_000
       let delay: Delay =
         switch below(6) {
-        case 0: .constant(middle)
-        case 1: .jitter(base: middle, spread: middle / 1_000 / 2 * 1_000)
-        case 2: .exponential(mean: middle)
-        case 3: .logNormal(median: middle, sigmaPPM: 1_000_000)
-        case 4: .pareto(minimum: middle, alphaPPM: 2_000_000)
-        default: .uniform(1_000, 1_000 + middle)
+        case 0: .constant(typicalMicroseconds)
+        case 1: .jitter(base: typicalMicroseconds, spread: typicalMicroseconds / 1_000 / 2 * 1_000)
+        case 2: .exponential(mean: typicalMicroseconds)
+        case 3: .logNormal(median: typicalMicroseconds, sigmaPPM: 1_000_000)
+        case 4: .pareto(minimum: typicalMicroseconds, alphaPPM: 2_000_000)
+        default: .uniform(1_000, 1_000 + typicalMicroseconds)
         }
       give(.link(links, LinkChange(delay: delay)), at: episode.start)
       add(.usualDelay(links), at: episode.end)
     }
   }
 
-  /// Changes the probability of an effect on links, or applies it to single messages, or both.
-  private mutating func chances(_ fate: FaultPlan.MessageFate, _ change: (Int) -> LinkChange) {
-    let way = below(3)
-    if way != 0 { for episode in episodes() { befall(fate, at: episode.start) } }
-    guard way != 1 else { return }
+  /// Makes delivery unreliable by applying `fault` to individual messages, by raising its probability on some
+  /// links, or both.
+  ///
+  /// - Parameter change: Builds the link change for a probability in parts per million.
+  private mutating func chances(_ fault: FaultPlan.MessageFate, _ change: (Int) -> LinkChange) {
+    let mode = below(3)
+    let affectsMessages = mode != 0
+    let affectsLinks = mode != 1
+    if affectsMessages {
+      for episode in episodes() { befall(fault, at: episode.start) }
+    }
+    guard affectsLinks else { return }
     for episode in episodes() {
       guard let links = someLinks() else { return }
       give(.link(links, change(Int(scale(1, 40)) * 10_000)), at: episode.start)
       give(.link(links, change(0)), at: episode.end)
     }
   }
-  private mutating func befall(_ fate: FaultPlan.MessageFate, at time: Int64) {
-    add(.message(fate, draw: random.next()), at: time)
+
+  private mutating func befall(_ fault: FaultPlan.MessageFate, at time: Int64) {
+    add(.message(fault, draw: random.next()), at: time)
   }
 
-  // MARK: Drawing
+  // MARK: Random choices
 
-  /// A period of at least one millisecond. All times are in milliseconds.
+  /// The period during which one fault is active. It lasts at least a millisecond.
   struct Episode {
     let start: Int64
     let end: Int64
@@ -191,53 +218,60 @@ struct FaultGenerator {
     var length: Duration { .milliseconds(size) }
   }
 
-  /// Returns random periods. Their number is drawn first and limits their length, so that together they last
-  /// at most about twice as long as the fault phase.
+  /// Returns random episodes within the fault phase. The more there are, the shorter they get, so that their
+  /// total length is at most about twice that of the phase.
   private mutating func episodes() -> [Episode] {
     let count = scale(1, 40)
-    let longest = min(scale(20, max(40, end / 3)), max(20, 2 * end / count))
+    let maxLength = min(scale(20, max(40, end / 3)), max(20, 2 * end / count))
     return (0..<count).map { _ in
       let start = 100 + below(max(1, end - 101))
-      return Episode(start: start, end: min(end, start + 1 + below(longest)))
+      return Episode(start: start, end: min(end, start + 1 + below(maxLength)))
     }
   }
+
   private mutating func time(in episode: Episode) -> Int64 { episode.start + 1 + below(episode.size) }
 
   private var nodes: [NodeID] { roster.nodes.indices.map(NodeID.init) }
   private var clients: [NodeID] { roster.ids.filter(roster.isClient) }
+
   private mutating func node() -> NodeID { NodeID(below(nodes.count)) }
-  /// Returns each node with a probability of one half, but at least one node.
+
+  /// Returns a nonempty random subset, including each node with probability 1/2.
   private mutating func some(of nodes: [NodeID]) -> [NodeID] {
-    let chosen = nodes.filter { _ in isOne(in: 2) }
-    return chosen.isEmpty ? [node()] : chosen
+    let subset = nodes.filter { _ in isOne(in: 2) }
+    return subset.isEmpty ? [node()] : subset
   }
-  /// Returns a random link between two nodes, or sometimes of a client, in one direction or both. Returns nil
-  /// if there is none.
+
+  /// Returns a random one-way or two-way link, usually between two nodes but sometimes between a client and
+  /// its nearest node. Returns nil if the system has no links.
   private mutating func link() -> LinkSet? {
-    var ends: [NodeID]
+    var endpoints: [NodeID]
     if !clients.isEmpty, nodes.count < 2 || isOne(in: 5) {
       let client = clients[below(clients.count)]
-      ends = [client, roster.near(client)]
+      endpoints = [client, roster.near(client)]
     } else {
       guard nodes.count > 1 else { return nil }
-      ends = Array(permuted(nodes)[..<2])
+      endpoints = Array(permuted(nodes)[..<2])
     }
-    if isOne(in: 2) { ends.reverse() }
-    return isOne(in: 3) ? .both(ends[0], ends[1]) : .one(from: ends[0], to: ends[1])
+    if isOne(in: 2) { endpoints.reverse() }
+    return isOne(in: 3) ? .both(endpoints[0], endpoints[1]) : .one(from: endpoints[0], to: endpoints[1])
   }
+
   private mutating func someLinks() -> LinkSet? { nodes.count > 1 && isOne(in: 3) ? .all : link() }
 
   private mutating func below(_ bound: Int) -> Int { Int(random.below(Int64(bound))) }
   private mutating func below(_ bound: Int64) -> Int64 { random.below(bound) }
   private mutating func isOne(in count: Int64) -> Bool { random.below(count) == 0 }
   private mutating func sign() -> Int64 { isOne(in: 2) ? -1 : 1 }
-  /// Returns a random number from `low` to `high`, in which each order of magnitude is equally likely.
+
+  /// Returns a random number in `low...high`, with each power-of-two range equally likely.
   private mutating func scale(_ low: Int64, _ high: Int64) -> Int64 {
     var octaves: Int64 = 1
     while low << octaves <= high { octaves += 1 }
     let base = low << below(octaves)
     return min(high, base + below(base))
   }
+
   private mutating func permuted(_ nodes: [NodeID]) -> [NodeID] {
     var nodes = nodes
     for last in stride(from: nodes.count - 1, to: 0, by: -1) { nodes.swapAt(last, below(last + 1)) }
@@ -245,12 +279,13 @@ struct FaultGenerator {
   }
 
   private mutating func give(_ fault: Fault, at time: Int64) { add(.command(.fault(fault)), at: time) }
+
   private mutating func add(_ step: FaultPlan.Step, at time: Int64) {
     steps.append(Timed(Position(Instant(microseconds: time * 1_000)), step))
   }
 }
 
 extension Roster {
-  /// The node that a client asks first.
+  /// Returns the node that `client` contacts first.
   func near(_ client: NodeID) -> NodeID { self.client(client).flatMap { id(named: $0.near) } ?? NodeID(0) }
 }

@@ -1,103 +1,113 @@
 import Engine
 
-/// A plan of random faults and client operations, all drawn from one seed. The seed decides which kinds of
-/// fault there are, how often they come and how long they last. At the end everything is healed, the system
-/// settles, and client operations must make progress.
+/// A schedule of random faults and client operations, generated from one seed.
 ///
-/// Each kind of fault has its own random stream, so that a new kind does not change the others.
-/// Source: swarm testing, Groce et al., ISSTA 2012; the phases as in TigerBeetle's VOPR.
+/// The seed determines which kinds of fault occur, how often, and for how long. After the fault phase,
+/// everything heals, the system gets time to recover, and then client operations must make progress. Each
+/// kind of fault has its own random stream, so adding a kind doesn't change the others.
+///
+/// Source: swarm testing (Groce et al., ISSTA 2012). The phases follow TigerBeetle's VOPR.
 package struct FaultPlan: Equatable, Sendable {
-  /// One step of the plan. Its effect can depend on the state of the run.
+  /// One step of a plan. Unlike a command, its effect can depend on the state of the run.
   package enum Step: Hashable, Sendable {
     case command(Command)
-    /// Affects one of the messages in flight, or else the next message. `draw` selects the message.
+    /// Applies a fault to the in-flight message chosen by `selector`. If nothing is in flight, it waits for
+    /// the next message.
     case message(MessageFate, draw: UInt64)
-    /// Restores the delay that the links have in the scenario.
+    /// Restores the links' default delay.
     case usualDelay(LinkSet)
     case healAll
   }
+
+  /// A fault that affects a single message.
   package enum MessageFate: Hashable, Sendable {
     case drop, duplicate, deliver, corrupt
     case hold(Duration)
   }
+
   package let seed: UInt64
   package let phases: PlanPhases
   /// The kinds of fault in this plan.
   package let kinds: [FaultKind]
-  /// The steps, ordered by time.
+  /// The steps, in chronological order.
   package let steps: [Timed<Step>]
 
+  /// Generates the plan for `seed`.
+  ///
   /// - Parameters:
-  ///   - kinds: The kinds of fault that may occur; nil allows all that the system claims to survive.
-  ///   - settling: How long the system needs after the faults; nil stands for its usual time.
-  /// - Throws: `PlanTooShort` if there is no time for all phases.
+  ///   - kinds: The kinds of fault to choose from. Defaults to those that the system claims to survive.
+  ///   - recoveryTime: How long the system needs to recover from faults. Defaults to the time in its schema.
+  /// - Throws: `PlanTooShort` if `end` doesn't leave enough time for every phase.
   package init(
     seed: UInt64, schema: Schema, roster: Roster, until end: Instant, kinds: [FaultKind]? = nil,
     settling: Duration? = nil
   ) throws(PlanTooShort) {
-    let settling = settling ?? schema.guarantees.settling
     let phases = try PlanPhases(
-      system: schema.description.name, settling: settling, grace: roster.grace, end: end)
-    let possible = kinds ?? schema.guarantees.survives
-    var swarm = Random(seed: seed, stream: "fault plan swarm")
-    let share = [200_000, 500_000, 800_000][Int(swarm.below(3))]
-    var existing: [FaultKind] = []
-    var drawn: [FaultKind: [Timed<Step>]] = [:]
-    for kind in possible {
-      var draws = FaultGenerator(
+      system: schema.description.name, settling: settling ?? schema.guarantees.settling,
+      grace: roster.grace, end: end)
+    let candidateKinds = kinds ?? schema.guarantees.survives
+    var swarmRandom = Random(seed: seed, stream: "fault plan swarm")
+    let inclusionPPM = [200_000, 500_000, 800_000][Int(swarmRandom.below(3))]
+    var enabledKinds: [FaultKind] = []
+    var stepsByKind: [FaultKind: [Timed<Step>]] = [:]
+    for kind in candidateKinds {
+      var generator = FaultGenerator(
         random: Random(seed: seed, stream: "fault plan \(kind.rawValue)"), roster: roster,
         schema: schema, end: phases.healed.microseconds / 1_000)
-      if draws.random.chance(ppm: share) { existing.append(kind) }
-      draws.draw(kind)
-      drawn[kind] = draws.steps
+      if generator.random.chance(ppm: inclusionPPM) { enabledKinds.append(kind) }
+      generator.draw(kind)
+      stepsByKind[kind] = generator.steps
     }
-    // A plan without any fault would test little.
-    if existing.isEmpty { existing = possible }
-    var steps = existing.flatMap { drawn[$0] ?? [] }
+    // A plan with no faults wouldn't test much.
+    if enabledKinds.isEmpty { enabledKinds = candidateKinds }
+    var steps = enabledKinds.flatMap { stepsByKind[$0] ?? [] }
     steps.append(Timed(Position(phases.healed), .healAll))
     var workload = WorkloadGenerator(seed: seed, schema: schema, roster: roster)
     steps += workload.steps(in: phases)
     self.seed = seed
     self.phases = phases
-    self.kinds = existing
+    self.kinds = enabledKinds
     self.steps = sortedByPosition(steps)
   }
 }
 
-/// The phases of a plan. All faults end at `healed`, and from `settled` on the system must make progress.
+/// The boundaries between the fault, recovery and progress phases of a plan.
 package struct PlanPhases: Equatable, Sendable {
+  /// When all faults end.
   package let healed: Instant
+  /// When the system must be making progress again.
   package let settled: Instant
-  /// The start of the last operation, which leaves it enough time to end.
+  /// The latest time that an operation can start and still finish before the end.
   package let last: Instant
   package let end: Instant
 
   init(system: String, settling: Duration, grace: Duration, end: Instant) throws(PlanTooShort) {
-    let least = Self.least(settling: settling, grace: grace)
-    guard end - .zero >= least else { throw PlanTooShort(system: system, least: least) }
-    let progress = max(grace * 2, (end - .zero - settling) / 4)
-    settled = end - progress
-    // The time is in whole milliseconds, so that the text of a plan is short.
+    let minimum = Self.least(settling: settling, grace: grace)
+    guard end - .zero >= minimum else { throw PlanTooShort(system: system, least: minimum) }
+    let progressPhase = max(grace * 2, (end - .zero - settling) / 4)
+    settled = end - progressPhase
+    // Round down to whole milliseconds to keep printed plans short.
     healed = Instant(microseconds: (settled - settling).microseconds / 1_000 * 1_000)
     last = end - grace
     self.end = end
   }
 
-  /// The shortest run that has time for all phases.
+  /// Returns the length of the shortest run that has time for every phase.
   static func least(settling: Duration, grace: Duration) -> Duration { settling + grace * 2 + .seconds(1) }
 }
 
 extension Roster {
-  /// The longest time until a client gives up an operation, at least 1 s.
+  /// The longest that any client waits for an operation, including retries. It's at least 1 s.
   package var grace: Duration {
     clients.map { $0.timeout * $0.tries }.reduce(.seconds(1), max)
   }
 }
 
-/// The run is too short for all phases of a fault plan.
+/// An error indicating that a run is too short to fit every phase of a fault plan.
 package struct PlanTooShort: Error, Equatable, Sendable, CustomStringConvertible {
   package let system: String
   package let least: Duration
+
   package var description: String {
     "too short for a fault plan: faults, then \(system) settles, then progress: at least \(least.text)"
   }

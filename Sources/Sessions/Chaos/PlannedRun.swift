@@ -1,34 +1,40 @@
 import Checkers
 import Engine
 
-/// A fault plan that was played in its own world. It has the world at the end, and the commands with which a
-/// script can repeat the run.
+/// The result of executing a fault plan in a new world.
 package struct PlannedRun: Sendable {
+  /// The world at the end of the run.
   package private(set) var world: any World
+  /// The commands that were applied. Running them as a script reproduces the run.
   package private(set) var commands: [Timed<Command>] = []
-  /// Returns the number of events up to `time` from which on a run counts as a message storm. It is many
-  /// times what a busy system needs, and grows with the length of the run.
+
+  /// Returns the event count at which a run of this length is suspected of being a message storm. It's many
+  /// times what a busy system needs.
   package static func mostEvents(of roster: Roster, until time: Instant) -> Int {
     max(300_000, Int(time.microseconds / 1_000_000) * 1_000 * roster.count)
   }
-  /// Whether nobody waited for the run any more, as `bounds` told, before it was over.
+
+  /// Whether the run stopped early because the time limit in `bounds` expired.
   package private(set) var isCut = false
   private let bounds: Bounds
-  /// The number of events at which `bounds` is asked next.
+  /// The event count at which to check the time limit next.
   private var nextLook = Self.eventsBetweenLooks
-  /// Whether the run was ended because its messages multiply.
+  /// Whether the run stopped early because of a message storm.
   private var isStorm = false
-  /// Whether the system has that many events by itself, so that their number says nothing.
+  /// Whether the system is this busy even without faults, so a high event count doesn't indicate a storm.
   private var isBusy = false
   private var isOver: Bool { isStorm || isCut || world.stopReason != nil }
-  /// The effects that still wait for a message in flight.
-  private var fates: [(fate: FaultPlan.MessageFate, draw: UInt64)] = []
-  /// The steps that remain, with the next one last.
+  /// The message faults that are waiting for a message to be in flight.
+  private var fates: [(fault: FaultPlan.MessageFate, selector: UInt64)] = []
+  /// The steps not yet executed, in reverse order.
   private var steps: [Timed<FaultPlan.Step>]
 
+  /// Executes `plan`.
+  ///
   /// - Parameters:
-  ///   - settings: The commands that set parameters before the first event.
-  ///   - isWhole: Whether the run goes on to the end after an invariant is broken.
+  ///   - settings: The `set` commands to apply before the first event.
+  ///   - continuesAfterViolation: Whether to keep going after an invariant is violated.
+  ///   - bounds: Supplies the time limit, after which the run is canceled.
   package init(
     _ plan: FaultPlan, of entry: SystemEntry, setup: Setup, settings: [Command], isWhole: Bool = true,
     within bounds: Bounds = .verdict
@@ -55,36 +61,40 @@ package struct PlannedRun: Sendable {
   }
 
   private mutating func run(until time: Instant) {
-    let most = isBusy ? .max : Self.mostEvents(of: world.roster, until: time)
+    let eventLimit = isBusy ? .max : Self.mostEvents(of: world.roster, until: time)
     while !isOver {
-      let isWhole = world.run(until: time, mostEvents: min(most, nextLook))
+      let didFinish = world.run(until: time, mostEvents: min(eventLimit, nextLook))
       if world.eventCount >= nextLook {
         nextLook = world.eventCount + Self.eventsBetweenLooks
         isCut = bounds.isTimeOver()
       }
-      if isWhole { return world.run(until: time) }
-      if world.eventCount >= most {
+      if didFinish {
+        world.run(until: time)
+        return
+      }
+      if world.eventCount >= eventLimit {
         isBusy = world.isBusy
         isStorm = !isBusy
-        return run(until: time)
+        run(until: time)
+        return
       }
     }
   }
-  /// How many events a run has between two looks at whether somebody still waits for it.
+
+  /// The number of events between checks for cancellation.
   static let eventsBetweenLooks = 20_000
-  /// More messages in flight than any system has on purpose.
+  /// A number of in-flight messages that no system reaches in normal operation.
   static let floodSize = 20_000
 
   private mutating func carryOut(_ step: FaultPlan.Step) {
     switch step {
     case .command(let command): give(command)
-    case .message(let fate, let draw):
-      fates.append((fate, draw))
+    case .message(let fault, let selector):
+      fates.append((fault, selector))
       befall()
     case .usualDelay(let links):
-      guard let (from, to) = links.pairs.first else {
-        return give(.fault(.link(.all, LinkChange(delay: world.link(from: NodeID(0), to: NodeID(1)).usual))))
-      }
+      // For `.all`, use the default delay of an arbitrary link.
+      let (from, to) = links.pairs.first ?? (NodeID(0), NodeID(1))
       give(.fault(.link(links, LinkChange(delay: world.link(from: from, to: to).usual))))
     case .healAll:
       fates = []
@@ -92,9 +102,9 @@ package struct PlannedRun: Sendable {
     }
   }
 
-  /// Executes a command, or leaves it out if it is not possible now.
+  /// Applies and records a command, or skips it if it isn't valid in the current state.
   private mutating func give(_ command: Command) {
-    // In a script, the events that are due at an instant come before the next command, so they do here too.
+    // Run the events that are due first, as a script would, so that the replay matches.
     run(until: world.now)
     do {
       try world.apply(command, by: .faultInjector)
@@ -103,28 +113,28 @@ package struct PlannedRun: Sendable {
   }
 
   private mutating func befall() {
-    while let (fate, draw) = fates.first {
-      let flights = world.flights.filter { $0.due != nil && !$0.isCorrupt }
-      guard !flights.isEmpty else { return }
+    while let (fault, selector) = fates.first {
+      let candidates = world.flights.filter { $0.due != nil && !$0.isCorrupt }
+      guard !candidates.isEmpty else { return }
       fates.removeFirst()
-      let name = flights[Int(draw % UInt64(flights.count))].name
-      switch fate {
+      let name = candidates[Int(selector % UInt64(candidates.count))].name
+      switch fault {
       case .drop: give(.fault(.drop(name)))
       case .duplicate: give(.fault(.duplicate(name)))
       case .deliver: give(.fault(.deliver(name)))
       case .corrupt: give(.fault(.corrupt(name)))
-      case .hold(let length):
+      case .hold(let duration):
         give(.fault(.hold(name)))
-        let release = Timed(Position(world.now + length), FaultPlan.Step.command(.fault(.release(name))))
-        let place = steps.lastIndex { $0.position > release.position }.map { $0 + 1 } ?? 0
-        steps.insert(release, at: place)
+        let release = Timed(Position(world.now + duration), FaultPlan.Step.command(.fault(.release(name))))
+        let index = steps.lastIndex { $0.position > release.position }.map { $0 + 1 } ?? 0
+        steps.insert(release, at: index)
       }
     }
   }
 }
 
 extension LinkSet {
-  /// The directed links between two named ends; empty for `all`.
+  /// The directed links in the set as `(from, to)` pairs. It's empty for `.all`.
   var pairs: [(NodeID, NodeID)] {
     switch self {
     case .one(let from, let to): [(from, to)]
@@ -135,21 +145,22 @@ extension LinkSet {
 }
 
 extension World {
-  /// Whether the run has so many events, or ran out of memory with so many messages in flight, that its
-  /// messages must be multiplying without end.
+  /// Whether messages appear to be multiplying without bound. That's the case if the run has far too many
+  /// events, or hit its memory limit with a flood of messages in flight, unless the system is inherently
+  /// busy.
   package var isStorm: Bool {
     let isFlooded = stopReason != nil && flights.count >= PlannedRun.floodSize
     return (isFlooded || eventCount >= PlannedRun.mostEvents(of: roster, until: now)) && !isBusy
   }
 
-  /// Whether the system has at least a quarter of these events without any fault or request.
+  /// Whether the system generates at least a quarter as many events with no faults or requests at all.
   fileprivate var isBusy: Bool {
-    var calm = restarted
-    _ = calm.run(until: now, mostEvents: eventCount / 4)
-    return calm.eventCount >= eventCount / 4
+    var idleWorld = restarted
+    _ = idleWorld.run(until: now, mostEvents: eventCount / 4)
+    return idleWorld.eventCount >= eventCount / 4
   }
 
-  /// The commands that heal all nodes, links and messages.
+  /// The commands that end every fault affecting a node, link or message.
   var healing: [Command] {
     var faults: [Fault] = flights.filter(\.isHeld).map { .release($0.name) }
     if !unhealedLinks.isEmpty { faults.append(.heal) }
@@ -162,18 +173,19 @@ extension World {
     return faults.map(Command.fault)
   }
 
-  /// The faults that still affect nodes, links and messages, one sentence each.
+  /// A description of each fault that's still in effect.
   package var unhealed: [String] {
-    var sentences = unhealedLinks
+    var descriptions = unhealedLinks
     for node in nodes {
-      if node.condition != .up { sentences.append("\(node.name) is \(node.condition.rawValue)") }
-      if node.slowness != 1 { sentences.append("\(node.name) is \(node.slowness) times slower") }
-      if node.driftPPM != 0 { sentences.append("\(node.name)'s clock is drifting") }
+      if node.condition != .up { descriptions.append("\(node.name) is \(node.condition.rawValue)") }
+      if node.slowness != 1 { descriptions.append("\(node.name) is \(node.slowness) times slower") }
+      if node.driftPPM != 0 { descriptions.append("\(node.name)'s clock is drifting") }
     }
     let text = CommandText(roster: roster)
-    return sentences + flights.filter(\.isHeld).map { "\(text.print($0.name)) is held" }
+    return descriptions + flights.filter(\.isHeld).map { "\(text.print($0.name)) is held" }
   }
 
+  /// A description of the first network fault that's still in effect, or an empty array if there is none.
   private var unhealedLinks: [String] {
     if !sides.isEmpty { return ["the network is partitioned"] }
     for from in roster.ids {

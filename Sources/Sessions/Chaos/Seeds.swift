@@ -1,18 +1,19 @@
 import Engine
 
-/// The error for an invalid range of seeds or an invalid shard. `description` is the error message.
+/// An invalid seed range or shard. `description` is the message for the user.
 package struct SeedError: Error, Equatable, Sendable, CustomStringConvertible {
   package let description: String
+
   init(_ description: String) { self.description = description }
 }
 
 extension Range<UInt64> {
-  /// Parses `0..<1000`, `0...999`, or one seed.
+  /// Parses `0..<1000`, `0...999` or a single seed. The range can't be empty.
   package init(seeds text: String) throws(SeedError) {
-    let found = quotedForMessage(text)
+    let quotedInput = quotedForMessage(text)
     func number(_ text: some StringProtocol) throws(SeedError) -> UInt64 {
       guard let number = UInt64(text), number < .max else {
-        throw SeedError("expected seeds such as 0...999 or '0..<1000', found \(found)")
+        throw SeedError("expected seeds such as 0...999 or '0..<1000', found \(quotedInput)")
       }
       return number
     }
@@ -23,24 +24,26 @@ extension Range<UInt64> {
     }
     let first = try number(text[..<dots.lowerBound])
     let rest = text[dots.upperBound...]
-    guard let sign = rest.first, sign == "." || sign == "<" else {
-      // Without quotes, a shell takes `<1000` as a redirection and passes only `0..`.
-      throw SeedError("expected seeds such as 0...999 or, with the quotes, '0..<1000', found \(found)")
+    guard let operatorSuffix = rest.first, operatorSuffix == "." || operatorSuffix == "<" else {
+      // If the range isn't quoted, the shell treats `<1000` as a redirection and passes only `0..`.
+      throw SeedError("expected seeds such as 0...999 or, with the quotes, '0..<1000', found \(quotedInput)")
     }
     let last = try number(rest.dropFirst())
-    if first > last { throw SeedError("the seeds \(found) are reversed: put the smaller one first") }
-    let end = sign == "." ? last + 1 : last
-    if first == end { throw SeedError("the range \(found) is empty: \(first) is excluded") }
+    if first > last { throw SeedError("the seeds \(quotedInput) are reversed: put the smaller one first") }
+    let end = operatorSuffix == "." ? last + 1 : last
+    if first == end { throw SeedError("the range \(quotedInput) is empty: \(first) is excluded") }
     self = first..<end
   }
 }
 
-/// One of several processes that share a range of seeds. Each process takes every `count`-th seed.
+/// One process's portion of a seed range that's split across several. Each shard takes every `count`th seed.
 package struct Shard: Equatable, Sendable {
-  /// The number of this shard, from 1, and the number of all shards.
+  /// This shard's number, starting at 1.
   package let number: UInt64
+  /// The total number of shards.
   package let count: UInt64
   package static let whole = Shard(number: 1, count: 1)
+
   private init(number: UInt64, count: UInt64) {
     self.number = number
     self.count = count
@@ -48,7 +51,10 @@ package struct Shard: Equatable, Sendable {
 
   package var text: String { "\(number)/\(count)" }
 
-  /// Parses `2/8`, `auto` or `auto/8`. `auto` asks the job scheduler; `/8` is for one that gives no total.
+  /// Parses `2/8`, `auto` or `auto/8`.
+  ///
+  /// `auto` reads the shard from the job scheduler's environment variables. Use `auto/8` with a scheduler
+  /// that doesn't provide the total.
   package init(parsing text: String, environment: [String: String] = [:]) throws(SeedError) {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     if parts[0] == "auto", parts.count <= 2 {
@@ -74,8 +80,8 @@ package struct Shard: Equatable, Sendable {
     return count
   }
 
-  /// Reads the shard of a Slurm array or a Kubernetes indexed Job. Slurm numbers its tasks from any start in
-  /// any step. Kubernetes numbers them from 0, and does not say how many there are.
+  /// Determines the shard from a Slurm job array or a Kubernetes indexed Job. Slurm task IDs can have any
+  /// start and step. Kubernetes counts from 0 and doesn't provide the total.
   private static func scheduled(
     _ count: UInt64?, _ environment: [String: String]
   ) throws(SeedError) -> Shard {
@@ -88,22 +94,22 @@ package struct Shard: Equatable, Sendable {
     }
     if let task = try number("SLURM_ARRAY_TASK_ID") {
       guard let first = try number("SLURM_ARRAY_TASK_MIN"), let last = try number("SLURM_ARRAY_TASK_MAX"),
-        let tasks = try number("SLURM_ARRAY_TASK_COUNT"), tasks > 0, first <= last
+        let taskCount = try number("SLURM_ARRAY_TASK_COUNT"), taskCount > 0, first <= last
       else {
         throw SeedError(
           "SLURM_ARRAY_TASK_ID is set, but not _MIN, _MAX and _COUNT: name the shard, as in 2/8")
       }
-      let step = tasks == 1 ? 1 : (last - first) / (tasks - 1)
+      let step = taskCount == 1 ? 1 : (last - first) / (taskCount - 1)
       guard task >= first, task <= last, step > 0, (task - first) % step == 0,
-        first + step * (tasks - 1) == last
+        first + step * (taskCount - 1) == last
       else {
         throw SeedError("the Slurm array has gaps: give it a range, as in --array=1-8")
       }
-      guard count == nil || count == tasks else {
+      guard count == nil || count == taskCount else {
         throw SeedError(
-          "the Slurm array has \(tasks) tasks, not \(count ?? 0): name the shard, as in 2/\(count ?? 0)")
+          "the Slurm array has \(taskCount) tasks, not \(count ?? 0): name the shard, as in 2/\(count ?? 0)")
       }
-      return Shard(number: (task - first) / step + 1, count: tasks)
+      return Shard(number: (task - first) / step + 1, count: taskCount)
     }
     guard let index = try number("JOB_COMPLETION_INDEX") else {
       throw SeedError(
@@ -123,7 +129,8 @@ package struct Shard: Equatable, Sendable {
   package func share(of total: UInt64) -> UInt64 {
     total >= number ? (total - number) / count + 1 : 0
   }
-  /// Returns the shard's seed with this index, from 0.
+
+  /// Returns this shard's seed at the given zero-based index.
   package func seed(_ index: UInt64, of seeds: Range<UInt64>) -> UInt64 {
     seeds.lowerBound + number - 1 + index * count
   }

@@ -1,13 +1,16 @@
 import Engine
 
-/// The random client operations of a fault plan. The requests follow the usages and examples of the system,
-/// with a few keys and a new value for each write. Most come from clients, and some go directly to a node.
+/// Generates the random client operations in a fault plan.
+///
+/// Requests are modeled on the system's usages and examples. They share a few keys, and every write has a
+/// unique value. Most are sent by clients, but some go directly to a node.
 struct WorkloadGenerator {
-  /// A part of a request: a fixed word, or a place for a random key or a new value.
+  /// One element of a request template: a literal word, or a placeholder for a key or value.
   private enum Part: Equatable {
     case word(Word)
     case key, value
   }
+
   private var random: Random
   private let roster: Roster
   private let forms: [[Part]]
@@ -20,13 +23,15 @@ struct WorkloadGenerator {
     self.roster = roster
     let examples = schema.description.examples.map { $0.split(separator: " ").map(String.init) }
     var keys: [String] = []
-    var hasNumbers = false
+    var hasNumericExample = false
     forms = schema.requests.compactMap { usage in
-      let same = examples.filter { $0.first == usage.kind && $0.count == usage.arguments.count + 1 }
-      for example in same {
+      let matchingExamples = examples.filter {
+        $0.first == usage.kind && $0.count == usage.arguments.count + 1
+      }
+      for example in matchingExamples {
         for (argument, word) in zip(usage.arguments, example.dropFirst()) {
           if argument == "KEY", !keys.contains(word) { keys.append(word) }
-          if argument == "VALUE", Int(word) != nil { hasNumbers = true }
+          if argument == "VALUE", Int(word) != nil { hasNumericExample = true }
         }
       }
       var parts = [Part.word(Word(usage.kind))]
@@ -35,30 +40,32 @@ struct WorkloadGenerator {
         case "KEY": parts.append(.key)
         case "VALUE": parts.append(.value)
         default:
-          guard let example = same.first else { return nil }
+          guard let example = matchingExamples.first else { return nil }
           parts.append(.word(Word(example[index + 1])))
         }
       }
       return parts
     }
     self.keys = Array((keys + ["k"]).prefix(3))
-    self.hasNumbers = hasNumbers
+    self.hasNumbers = hasNumericExample
   }
 
-  /// Returns all operations of a plan, ordered by time.
+  /// Returns the plan's operations in chronological order.
   mutating func steps(in phases: PlanPhases) -> [Timed<FaultPlan.Step>] {
     guard !forms.isEmpty else { return [] }
-    let settled = phases.settled.microseconds / 1_000
+    let recoveredMilliseconds = phases.settled.microseconds / 1_000
     var times: [Int64] = []
-    for _ in 0..<(20 << random.below(4)) { times.append(100 + random.below(max(1, settled - 100))) }
+    let operationCount = 20 << random.below(4)
+    for _ in 0..<operationCount { times.append(100 + random.below(max(1, recoveredMilliseconds - 100))) }
     var steps = times.sorted().map { time in
-      let form = Int(random.below(Int64(forms.count)))
-      return step(form, by: anybody(), at: Instant(microseconds: time * 1_000))
+      let templateIndex = Int(random.below(Int64(forms.count)))
+      return step(templateIndex, by: anybody(), at: Instant(microseconds: time * 1_000))
     }
-    // In each round all clients ask, and all nodes are asked directly. Some may refuse, but not all.
-    let rounds = max(4, 2 * forms.count)
-    for round in 0..<rounds {
-      let gap = (phases.last - phases.settled) / rounds
+    // After recovery, send rounds of requests from every client and directly to every node. Some may be
+    // refused, but each kind must be served at least once.
+    let roundCount = max(4, 2 * forms.count)
+    for round in 0..<roundCount {
+      let gap = (phases.last - phases.settled) / roundCount
       let time = phases.settled + gap * round
       for id in roster.ids { steps.append(step(round % forms.count, by: id, at: time)) }
     }
@@ -71,9 +78,9 @@ struct WorkloadGenerator {
     return NodeID((isNode ? 0 : roster.nodes.count) + Int(random.below(Int64(count))))
   }
 
-  private mutating func step(_ form: Int, by id: NodeID, at time: Instant) -> Timed<FaultPlan.Step> {
+  private mutating func step(_ templateIndex: Int, by id: NodeID, at time: Instant) -> Timed<FaultPlan.Step> {
     var words: [Word] = []
-    for part in forms[form] {
+    for part in forms[templateIndex] {
       switch part {
       case .word(let word): words.append(word)
       case .key: words.append(Word(keys[Int(random.below(Int64(keys.count)))]))

@@ -1,75 +1,82 @@
 import Platform
 import Engine
 
-/// A text from a file, after a check that it has no characters that could control a terminal.
+/// The contents of a text file, validated as UTF-8 and free of terminal control characters.
 package struct TextFile: Equatable, Sendable {
   package let path: String
-  /// The lines without their line ends.
+  /// The lines, without their terminators.
   package let lines: [String]
-  /// Whether the last line has no line end.
+  /// Whether the file ends without a newline.
   package let isCut: Bool
-  /// The whole text. Only a last line that was cut has no line end.
+  /// The full text, with line endings normalized to `\n`.
   package var text: String { lines.joined(separator: "\n") + (isCut || lines.isEmpty ? "" : "\n") }
 
-  /// The largest file that is read, in bytes.
+  /// The maximum file size, in bytes.
   package static let mostBytes = 16 << 20
 
-  /// Reads a file. With `mayBeCut`, the last line may end within a character. This is for files
-  /// that are only appended to.
-  /// - Throws: `cannotOpen`, `tooLarge`, `empty`, `notUTF8`, `badCharacter`.
+  private static let newline = UInt8(ascii: "\n")
+  private static let carriageReturn = UInt8(ascii: "\r")
+  private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
+
+  /// Reads and validates a file.
+  ///
+  /// - Parameter allowsPartialLastLine: Whether to skip validating an unterminated last line. Use this for
+  ///   append-only files, where an interrupted write can end in the middle of a character.
+  /// - Throws: `cannotOpen`, `tooLarge`, `empty`, `notUTF8` or `badCharacter`.
   package init(reading path: String, mayBeCut: Bool = false) throws(TextFileError) {
     try self.init(try TextFile.bytes(of: path), path: path, mayBeCut: mayBeCut)
   }
 
-  /// Refuses a pipe or a device in the place of one of the program's own files, because reading it may wait
-  /// for ever. A path where nothing is passes.
+  /// Checks that `path` is a regular file or doesn't exist. Reading a pipe or device where one of our own
+  /// files should be could block forever.
+  ///
   /// - Throws: `cannotOpen`.
   package static func requireRegularFile(_ path: String) throws(TextFileError) {
     guard let metadata = FilePath(path).metadata, !metadata.isRegularFile else { return }
     throw .cannotOpen(path, reason: "it's a pipe, device or directory, not a regular file")
   }
 
-  /// Reads the whole lines in the first `mostBytes` bytes of a file.
+  /// Reads the complete lines in the first `maxBytes` bytes of a file.
   package init(readingHeadOf path: String, mostBytes: Int = 65_536) throws(TextFileError) {
-    var (bytes, isWhole) = try TextFile.head(of: path, mostBytes: mostBytes)
-    if !isWhole, let end = bytes.lastIndex(of: 0x0A) { bytes.removeSubrange((end + 1)...) }
-    try self.init(bytes, path: path, mayBeCut: !isWhole)
+    var (bytes, reachedEnd) = try TextFile.head(of: path, mostBytes: mostBytes)
+    if !reachedEnd, let end = bytes.lastIndex(of: Self.newline) { bytes.removeSubrange((end + 1)...) }
+    try self.init(bytes, path: path, mayBeCut: !reachedEnd)
   }
 
-  /// Reads the lines that begin within the last `mostBytes` bytes of a file.
+  /// Reads the lines that start within the last `maxBytes` bytes of a file.
   package init(readingTailOf path: String, mostBytes: Int = 65_536) throws(TextFileError) {
     let offset = max(0, (FilePath(path).metadata?.size ?? 0) - mostBytes)
     var bytes = try TextFile.head(of: path, from: offset, mostBytes: mostBytes).bytes
-    if offset > 0, let end = bytes.firstIndex(of: 0x0A) { bytes.removeSubrange(...end) }
+    if offset > 0, let end = bytes.firstIndex(of: Self.newline) { bytes.removeSubrange(...end) }
     try self.init(bytes, path: path, mayBeCut: true)
   }
 
-  /// Checks bytes from another source. `path` is their name in error messages.
+  /// Validates `bytes` and splits them into lines. `path` is only used to identify them in error messages.
   package init(_ bytes: [UInt8], path: String, mayBeCut: Bool = false) throws(TextFileError) {
     guard bytes.count <= TextFile.mostBytes else { throw .tooLarge(path) }
     var rest = bytes[...]
-    if rest.starts(with: [0xEF, 0xBB, 0xBF]) { rest = rest.dropFirst(3) }
+    if rest.starts(with: Self.byteOrderMark) { rest = rest.dropFirst(Self.byteOrderMark.count) }
     guard !rest.isEmpty else { throw .empty(path) }
     var lines: [String] = []
-    var isCut = false
+    var isPartial = false
     while !rest.isEmpty {
-      let end = rest.firstIndex(of: 0x0A)
-      var line = rest[..<(end ?? rest.endIndex)]
-      isCut = end == nil
-      rest = rest[(end.map { $0 + 1 } ?? rest.endIndex)...]
-      if !isCut, line.last == 0x0D { line = line.dropLast() }
-      let isUnfinished = isCut && mayBeCut
-      if let bad = firstInvalidByte(line), !isUnfinished {
-        let column = String(decoding: line[..<bad], as: UTF8.self).count + 1
-        throw .notUTF8(path, line: lines.count + 1, column: column, byte: line[bad])
+      let lineEnd = rest.firstIndex(of: Self.newline)
+      var line = rest[..<(lineEnd ?? rest.endIndex)]
+      isPartial = lineEnd == nil
+      rest = rest[(lineEnd.map { $0 + 1 } ?? rest.endIndex)...]
+      if !isPartial, line.last == Self.carriageReturn { line = line.dropLast() }
+      let shouldValidate = !(isPartial && mayBeCut)
+      if let invalidIndex = firstInvalidByte(line), shouldValidate {
+        let column = String(decoding: line[..<invalidIndex], as: UTF8.self).count + 1
+        throw .notUTF8(path, line: lines.count + 1, column: column, byte: line[invalidIndex])
       }
       let text = String(decoding: line, as: UTF8.self)
-      if !isUnfinished { try TextFile.check(text, path: path, line: lines.count + 1) }
+      if shouldValidate { try TextFile.check(text, path: path, line: lines.count + 1) }
       lines.append(text)
     }
     self.path = path
     self.lines = lines
-    self.isCut = isCut
+    self.isCut = isPartial
   }
 
   private static func check(_ text: String, path: String, line: Int) throws(TextFileError) {
@@ -81,23 +88,24 @@ package struct TextFile: Equatable, Sendable {
     }
   }
 
-  /// The bytes of a file, unchecked. The path `-` is standard input.
-  /// - Throws: `cannotOpen`, `tooLarge`.
+  /// Reads a file's bytes without validating them. The path `-` means standard input.
+  ///
+  /// - Throws: `cannotOpen` or `tooLarge`.
   package static func bytes(
     of path: String, mostBytes: Int = TextFile.mostBytes
   ) throws(TextFileError) -> [UInt8] {
-    let (bytes, isWhole) = try head(of: path, mostBytes: mostBytes)
-    guard isWhole else { throw .tooLarge(path, mostBytes: mostBytes) }
+    let (bytes, reachedEnd) = try head(of: path, mostBytes: mostBytes)
+    guard reachedEnd else { throw .tooLarge(path, mostBytes: mostBytes) }
     return bytes
   }
 
-  /// Returns the first bytes of a file after `offset`, and whether they reach its end.
+  /// Reads up to `maxBytes` bytes starting at `offset`, and reports whether it reached the end of the file.
   private static func head(
     of path: String, from offset: Int = 0, mostBytes: Int
-  ) throws(TextFileError) -> (bytes: [UInt8], isWhole: Bool) {
+  ) throws(TextFileError) -> (bytes: [UInt8], reachedEnd: Bool) {
     guard !path.utf8.contains(0) else { throw .cannotOpen(path, reason: "its name contains a null byte") }
     do {
-      // Don't wait for a named pipe's writer when opening it, only when reading.
+      // Open without blocking, so that a named pipe with no writer doesn't hang. Reads do block.
       let file: FileDescriptor =
         path == "-"
         ? try .standardInput.duplicate() : try .open(path, .readOnly, options: [.closeOnExec, .nonBlocking])
@@ -116,9 +124,9 @@ package struct TextFile: Equatable, Sendable {
 }
 
 extension TextFile {
-  /// Writes a text to a new file. It never overwrites an existing one.
+  /// Writes `text` to a new file, failing if the file already exists.
   ///
-  /// - Throws: `exists`, `cannotWrite`.
+  /// - Throws: `exists` or `cannotWrite`.
   package static func create(_ path: String, _ text: String) throws(TextFileError) {
     let file = try openForWriting(path, options: .exclusiveCreate)
     do {
@@ -129,8 +137,8 @@ extension TextFile {
     }
   }
 
-  /// Writes a text into whatever `path` is: a file, what a link leads to, a pipe or a device. It stays what
-  /// it is, with its owner and rights.
+  /// Writes `text` to `path` in place. This follows symbolic links, works for pipes and devices, and
+  /// preserves an existing file's owner and permissions.
   ///
   /// - Throws: `cannotWrite`.
   package static func write(_ path: String, _ text: String) throws(TextFileError) {
@@ -161,15 +169,16 @@ extension TextFile {
   }
 }
 
-/// The reason why a text file cannot be read or written. `description` is the error message.
+/// An error reading or writing a text file. The first associated value is always the path, and `description`
+/// is the message shown to the user.
 package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible {
   case cannotOpen(String, reason: String)
-  /// The new file would replace an existing one.
+  /// Creating the file would overwrite an existing one.
   case exists(String)
   case cannotWrite(String, reason: String)
   case tooLarge(String, mostBytes: Int = TextFile.mostBytes)
   case empty(String)
-  /// The place and value of the first invalid byte.
+  /// The file isn't valid UTF-8. Holds the location and value of the first invalid byte.
   case notUTF8(String, line: Int, column: Int, byte: UInt8)
   case badCharacter(String, line: Int, column: Int, Unicode.Scalar)
 
@@ -178,11 +187,11 @@ package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible 
     case .cannotOpen(let path, let reason): "cannot open \(shownPath(path)): \(reason)"
     case .exists(let path): "\(shownPath(path)) already exists and won't be overwritten"
     case .cannotWrite(let path, let reason): "cannot write \(shownPath(path)): \(reason)"
-    case .tooLarge(let path, let mostBytes):
+    case .tooLarge(let path, let maxBytes):
       located(
         path,
         Diagnostic(
-          line: 1, column: 1, "the file is larger than \(mostBytes >> 20) MiB, which is the limit"
+          line: 1, column: 1, "the file is larger than \(maxBytes >> 20) MiB, which is the limit"
         ))
     case .empty(let path): located(path, Diagnostic(line: 1, column: 1, "the file is empty"))
     case .notUTF8(let path, let line, let column, let byte):
@@ -202,39 +211,39 @@ package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible 
   }
 }
 
-/// Returns the message for an error in a file, always in the form `file:line:column: message`.
+/// Formats a diagnostic as `file:line:column: message`.
 package func located(_ path: String, _ diagnostic: Diagnostic) -> String {
   "\(shownPath(path)):\(escapingControls(diagnostic.description))"
 }
 
-/// Returns a path with `?` instead of characters that could control a terminal.
+/// Returns `path` with any terminal control characters replaced by `?`.
 package func shownPath(_ path: String) -> String {
   String(String.UnicodeScalarView(path.unicodeScalars.map { isForbiddenInText($0) ? "?" : $0 }))
 }
 
-/// Returns a text with `\u001B` and the like instead of characters that could control a terminal. These
-/// escapes are valid in JSON and EDN strings.
+/// Returns `text` with any terminal control characters replaced by escapes such as `\u001B`, which are also
+/// valid in JSON and EDN strings.
 package func escapingControls(_ text: String, keepsNewlines: Bool = false) -> String {
   func needsEscape(_ scalar: Unicode.Scalar) -> Bool {
     isForbiddenInText(scalar) && !(keepsNewlines && scalar == "\n")
   }
   guard text.unicodeScalars.contains(where: needsEscape) else { return text }
-  var escaped = ""
+  var result = ""
   for scalar in text.unicodeScalars {
     guard needsEscape(scalar) else {
-      escaped.unicodeScalars.append(scalar)
+      result.unicodeScalars.append(scalar)
       continue
     }
-    for unit in scalar.utf16 {
-      let digits = String(unit, radix: 16, uppercase: true)
-      escaped += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+    for codeUnit in scalar.utf16 {
+      let digits = String(codeUnit, radix: 16, uppercase: true)
+      result += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
     }
   }
-  return escaped
+  return result
 }
 
-/// Returns the index of the first byte that is not valid UTF-8; nil if all are. Overlong forms, surrogates
-/// and values over U+10FFFF are invalid.
+/// Returns the index of the first invalid UTF-8 byte, or nil if there is none. Overlong encodings, surrogates
+/// and values above U+10FFFF are all invalid.
 func firstInvalidByte(_ bytes: ArraySlice<UInt8>) -> Int? {
   var parser = UTF8.ForwardParser()
   var iterator = bytes.makeIterator()

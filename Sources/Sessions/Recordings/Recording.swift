@@ -1,14 +1,15 @@
 import Engine
 
-/// One run of a recording: how it starts, the commands that were given, and how far it was played.
+/// Everything needed to reproduce a simulation: its scenario, the user's commands, and where it ends.
 package struct Run: Equatable, Sendable {
   package var name: String
   package var scenario: Scenario
   package private(set) var branches: Branches
-  /// The digest of the world at `end`; nil if the run was not ended there, or went on later.
+  /// The digest of the world at `end`. It's nil if none was recorded or the run has changed since.
   package var digest: RunDigest?
   package var commands: [Timed<Command>] { branches.commands }
   package var end: Position { branches.end }
+
   package init(name: String, scenario: Scenario, branches: Branches = Branches(), digest: RunDigest? = nil) {
     self.name = name
     self.scenario = scenario
@@ -16,46 +17,51 @@ package struct Run: Equatable, Sendable {
     self.digest = digest
   }
 
-  /// Adds a command, like `Branches.submit`. The digest becomes nil, because the run goes on after it.
+  /// Adds a command as `Branches.submit` does, and invalidates the digest.
   package mutating func submit(_ command: Command, at position: Position) {
     branches.submit(command, at: position)
     digest = nil
   }
-  /// Records that the run was played up to this position.
+
+  /// Records that the run has been simulated up to `position`. Moving the end invalidates the digest.
   package mutating func reach(_ position: Position) {
-    let before = end
+    let oldEnd = end
     branches.reach(position)
-    if end != before { digest = nil }
-  }
-  /// Undoes the last action, like `Branches.undo`.
-  package mutating func undo() -> Position? {
-    let place = branches.undo()
-    if place != nil { digest = nil }
-    return place
-  }
-  package mutating func redo() -> Position? {
-    let place = branches.redo()
-    if place != nil { digest = nil }
-    return place
+    if end != oldEnd { digest = nil }
   }
 
-  /// Returns the run up to a position, as a bookmark keeps it: without later commands and without undo.
+  /// Undoes the last command as `Branches.undo` does, and invalidates the digest.
+  package mutating func undo() -> Position? {
+    let position = branches.undo()
+    if position != nil { digest = nil }
+    return position
+  }
+
+  /// Redoes the last undone command as `Branches.redo` does, and invalidates the digest.
+  package mutating func redo() -> Position? {
+    let position = branches.redo()
+    if position != nil { digest = nil }
+    return position
+  }
+
+  /// Returns a renamed copy of the run without its undo history. If `position` is before the end, the copy
+  /// ends there and omits any later commands.
   package func kept(until position: Position? = nil, as name: String) -> Run {
     guard let position, position.isPast(of: end) else {
       return Run(
         name: name, scenario: scenario, branches: Branches(commands: commands, end: end), digest: digest)
     }
-    let before = commands.prefix { !position.isPast(of: $0.position) }
+    let earlierCommands = commands.prefix { !position.isPast(of: $0.position) }
     return Run(
-      name: name, scenario: scenario, branches: Branches(commands: Array(before), end: position))
+      name: name, scenario: scenario, branches: Branches(commands: Array(earlierCommands), end: position))
   }
 }
 
-/// The step of a lesson in which a recording was made.
+/// Identifies the lesson and step in which a recording was made.
 package struct LessonStep: Equatable, Sendable {
   package var lesson: String
   package var step: String
-  /// What the lesson looked like at the time; nil in recordings that are older than fingerprints.
+  /// The lesson's fingerprint at the time of recording, or nil if the recording predates fingerprints.
   package var fingerprint: Fingerprint?
 
   package init(lesson: String, step: String, fingerprint: Fingerprint? = nil) {
@@ -64,11 +70,11 @@ package struct LessonStep: Equatable, Sendable {
     self.fingerprint = fingerprint
   }
 
-  /// Hashes of the parts of a lesson that a recorded step depends on. They reveal later edits.
+  /// Hashes of the parts of a lesson that a recorded step depends on, used to detect later edits.
   package struct Fingerprint: Equatable, Sendable {
     /// The lesson's scenario.
     package var scenario: UInt64
-    /// How each run is set up, in this step and the ones before it.
+    /// The setup of every run in this step and the ones before it.
     package var runs: UInt64
     /// The step's source text.
     package var text: UInt64
@@ -81,39 +87,44 @@ package struct LessonStep: Equatable, Sendable {
   }
 }
 
-/// The runs that were played and bookmarked. Only commands are kept, because a replay gives the events.
+/// A saved session with its runs and bookmarks. It stores only commands, since a replay reproduces the
+/// events.
 package struct Recording: Equatable, Sendable {
   package var lesson: LessonStep?
-  /// The runs in the order in which they were begun. The last one is the present run.
+  /// The runs in the order they were started. The last one is the current run.
   package var runs: [Run] = []
-  /// The bookmarked runs, oldest first. Each name occurs once.
+  /// The bookmarked runs, oldest first. Their names are unique.
   package var bookmarks: [Run] = []
-  /// What the learner has said of the run since the lesson's step began.
+  /// The claims that the learner has made during the current lesson step.
   package var claims: [Claim] = []
-  /// The node whose knowledge limits the view (the fog), and whether there was any fog since the step began.
+  /// The name of the node whose view is being shown, or nil for the global view.
   package var fog: String?
+  /// Whether the learner has switched to a node's view during the current lesson step.
   package var wasFogged = false
+
   package init() {}
 
-  /// Returns the bookmark with this name, or else the last run with it.
+  /// Returns the bookmark named `name`, falling back to the most recent run with that name.
   package func run(named name: String) -> Run? {
     bookmarks.last { $0.name == name } ?? runs.last { $0.name == name }
   }
 }
 
-/// A line that the program appends to a recording as soon as something happens.
+/// One line of a recording file. Each line is appended as soon as the action it describes happens.
 package enum RecordingLine: Equatable, Sendable {
   /// The first line of every recording.
   case header
   case lesson(LessonStep)
+  /// Starts a run, optionally as a continuation of an earlier run or bookmark.
   case run(String, from: String?)
   case command(Timed<Command>)
-  /// A command at the start of the run, before anything was played. It is part of the scenario.
+  /// A command that's part of the scenario and executes at the start of the run.
   case head(Command)
   case undo, redo
   case bookmark(String, at: Position?)
   case claim(Claim)
   case fog(String?)
+  /// The run has been simulated up to this position.
   case reached(Position)
   case end(Position, digest: RunDigest)
 }

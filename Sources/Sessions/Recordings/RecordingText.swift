@@ -1,8 +1,8 @@
 import Engine
 
-/// The text format of recordings. Each line is one action, and lines are only appended.
+/// Parses and prints recordings. The format is append-only, with one action per line.
 package enum RecordingText {
-  /// The version of the format. In version 1, the digest of a run also depended on the wording of its events.
+  /// The current format version. In version 1, a run's digest also depended on the wording of its events.
   static let version = "2"
   static let oldVersion = "1"
   package static let header = "netsplit recording \(version)"
@@ -10,13 +10,13 @@ package enum RecordingText {
   package static let mostRuns = 1_000
   package static let mostBytes = 16 << 20
 
-  /// Returns one line without its line end. `text` must have the names of the run's nodes and clients.
+  /// Formats a line, without a trailing newline. `text` must use the run's roster.
   package static func line(_ line: RecordingLine, in text: CommandText) -> String {
     switch line {
     case .header: header
-    case .lesson(let place):
-      "lesson \(place.lesson) step \(place.step)" + (place.fingerprint.map { " " + self.text(of: $0) } ?? "")
-    case .run(let name, let other): "run \(name)" + (other.map { " from \($0)" } ?? "")
+    case .lesson(let step):
+      "lesson \(step.lesson) step \(step.step)" + (step.fingerprint.map { " " + self.text(of: $0) } ?? "")
+    case .run(let name, let baseName): "run \(name)" + (baseName.map { " from \($0)" } ?? "")
     case .command(let timed): "\(timed.position.text) \(text.print(timed.content))"
     case .head(let command): text.print(command)
     case .undo: "undo"
@@ -34,23 +34,22 @@ package enum RecordingText {
       + "text=\(digestText(fingerprint.text))"
   }
 
-  /// Returns the lines of a run with its scenario and its present branch. Undone commands are left out.
+  /// Returns the lines for a run's scenario and current branch. Undone commands are omitted.
   package static func lines(of run: Run) -> [String] {
     let text = CommandText(roster: run.scenario.roster)
-    let edge = run.digest.map { RecordingLine.end(run.end, digest: $0) } ?? .reached(run.end)
+    let lastLine = run.digest.map { RecordingLine.end(run.end, digest: $0) } ?? .reached(run.end)
     return [line(.run(run.name, from: nil), in: text)] + ScenarioText.print(run.scenario)
-      + run.commands.map { line(.command($0), in: text) } + [line(edge, in: text)]
+      + run.commands.map { line(.command($0), in: text) } + [line(lastLine, in: text)]
   }
 
-  /// Returns a whole recording of what a session still needs: its bookmarks, and its present run with a
-  /// digest.
+  /// Returns a complete, compacted recording of a session: its bookmarks, then its current run and digest.
   package static func lines(of session: Session, in lesson: LessonStep?) -> [String] {
-    let bookmarks = session.bookmarks.flatMap { run in lines(of: run) + ["bookmark \(run.name)"] }
+    let bookmarkLines = session.bookmarks.flatMap { run in lines(of: run) + ["bookmark \(run.name)"] }
     // The lesson comes first, where `RecordingSummary` looks for it.
-    let place = lesson.map { [line(.lesson($0), in: session.text)] } ?? []
+    let lessonLines = lesson.map { [line(.lesson($0), in: session.text)] } ?? []
     var run = session.run
     run.digest = RunDigest(of: session.worldAtEnd)
-    return [header] + place + bookmarks + lines(of: run)
+    return [header] + lessonLines + bookmarkLines + lines(of: run)
   }
 
   /// Returns the digest as 16 hexadecimal digits.
@@ -59,35 +58,39 @@ package enum RecordingText {
     return String(repeating: "0", count: 16 - digits.count) + digits
   }
 
-  /// A parsed recording, with warnings about its text.
+  /// A parsed recording and any warnings about it.
   package struct Result: Equatable, Sendable {
     package var recording: Recording
-    /// The last line was cut off and is left out, or the version of a system has changed.
+    /// Recoverable problems, such as a truncated last line or a system whose version has changed.
     package var warnings: [Diagnostic]
   }
 
-  /// Parses a whole recording. A last line without its end is left out, because the program was killed while
-  /// it wrote the line. A last run that has only a name is left out too.
+  /// Parses a recording.
+  ///
+  /// Since the program can be killed in the middle of a write, an unterminated last line is skipped with a
+  /// warning. So is a final run that has no `system` line yet.
+  ///
+  /// - Throws: A diagnostic for the first invalid line, or if the recording exceeds a size limit.
   package static func read(_ text: String, systems: Catalog) throws(Diagnostic) -> Result {
-    let bytes = text.utf8.count
-    guard bytes <= mostBytes else {
+    let byteCount = text.utf8.count
+    guard byteCount <= mostBytes else {
       throw Diagnostic(
-        line: 1, column: 1, "the recording has \(bytes) bytes; the limit is \(mostBytes)")
+        line: 1, column: 1, "the recording has \(byteCount) bytes; the limit is \(mostBytes)")
     }
     var reader = RecordingReader(systems: systems)
-    var number = 0
+    var lineNumber = 0
     var rest = text.utf8[...]
-    while let end = rest.firstIndex(of: 0x0A) {
-      var line = rest[..<end]
-      if line.last == 0x0D { line.removeLast() }
-      rest = rest[rest.index(after: end)...]
-      number += 1
-      guard number <= mostLines else {
-        throw Diagnostic(line: number, column: 1, "a recording can have at most \(mostLines) lines")
+    while let lineEnd = rest.firstIndex(of: UInt8(ascii: "\n")) {
+      var line = rest[..<lineEnd]
+      if line.last == UInt8(ascii: "\r") { line.removeLast() }
+      rest = rest[rest.index(after: lineEnd)...]
+      lineNumber += 1
+      guard lineNumber <= mostLines else {
+        throw Diagnostic(line: lineNumber, column: 1, "a recording can have at most \(mostLines) lines")
       }
-      try reader.read(String(Substring(line)), line: number)
+      try reader.read(String(Substring(line)), line: lineNumber)
     }
-    return try reader.finish(cut: rest.isEmpty ? nil : String(Substring(rest)), line: number + 1)
+    return try reader.finish(cut: rest.isEmpty ? nil : String(Substring(rest)), line: lineNumber + 1)
   }
 }
 
@@ -99,18 +102,20 @@ struct RecordingReader {
   private var hasHeader = false
   private var hasComparableDigests = true
   private var open: OpenRun?
-  /// The number of commands in all complete runs and bookmarks.
+  /// The total number of commands in all finished runs and bookmarks.
   private var commandCount = 0
 
-  /// The run that is being read.
+  /// A run that's still being parsed.
   private struct OpenRun {
     let name: String
     var head: ScenarioReader
-    /// The commands of the earlier run that this one continues.
+    /// The commands inherited from the run that this one continues, if any.
     var branches = Branches()
-    /// It is set with the first line that was played, because the scenario is complete then.
+    /// Nil until the run's first action, which marks the end of its scenario.
     var text: CommandText?
+    /// The run so far. It's set at the same time as `commandText`.
     var run: Run?
+    /// The line number of the `run` statement.
     let line: Int
   }
 
@@ -118,22 +123,25 @@ struct RecordingReader {
 
   mutating func read(_ text: String, line: Int) throws(Diagnostic) {
     var reader = try TokenReader(text, line: line)
-    guard hasHeader else { return try readHeader(&reader) }
-    guard let first = reader.peek else { return }
+    guard hasHeader else {
+      try readHeader(&reader)
+      return
+    }
+    guard let firstToken = reader.peek else { return }
     let start = reader
-    let words = ["lesson", "run", "undo", "redo", "bookmark", "node-view", "fog"] + Claim.verbs
-    switch reader.take(anyOf: words) {
+    let keywords = ["lesson", "run", "undo", "redo", "bookmark", "node-view", "fog"] + Claim.verbs
+    switch reader.take(anyOf: keywords) {
     case "lesson": try readLesson(&reader)
     case "run": try readRun(&reader)
     case "bookmark": try readBookmark(&reader, at: nil, start)
     case "node-view", "fog": try readFog(&reader)
-    case let word? where Claim.verbs.contains(word):
-      var claim = start
-      recording.claims.append(try Claim(&claim))
-      try claim.expectEnd()
-    case let word?: try readStep(back: word == "undo", &reader, start)
+    case let keyword? where Claim.verbs.contains(keyword):
+      var claimReader = start
+      recording.claims.append(try Claim(&claimReader))
+      try claimReader.expectEnd()
+    case let keyword?: try readStep(back: keyword == "undo", &reader, start)
     case nil:
-      if first.kind == .bare, TimedText.startsWithDigit(first.text) {
+      if firstToken.kind == .bare, TimedText.startsWithDigit(firstToken.text) {
         try readPlayed(&reader, start)
       } else {
         try readHead(&reader, start)
@@ -141,19 +149,21 @@ struct RecordingReader {
     }
   }
 
-  /// - Parameter cut: A last line without its end; nil if there is none.
+  /// Finishes the last run and returns the recording.
+  ///
+  /// - Parameter partialLine: The unterminated last line, if there is one.
   mutating func finish(cut: String?, line: Int) throws(Diagnostic) -> RecordingText.Result {
     guard hasHeader else {
       let found = cut.map(quotedForMessage) ?? "the end of the text"
       throw Diagnostic(line: line, column: 1, "expected \"\(RecordingText.header)\", found \(found)")
     }
-    if let cut {
-      let message = "the last line is truncated and was skipped: \(quotedForMessage(cut))"
+    if let fragment = cut {
+      let message = "the last line is truncated and was skipped: \(quotedForMessage(fragment))"
       warnings.append(Diagnostic(line: line, column: 1, message))
     }
-    if let open, !open.head.hasSystem {
-      let message = "the run \(open.name) has no system yet and was skipped"
-      warnings.append(Diagnostic(line: open.line, column: 1, message))
+    if let lastRun = open, !lastRun.head.hasSystem {
+      let message = "the run \(lastRun.name) has no system yet and was skipped"
+      warnings.append(Diagnostic(line: lastRun.line, column: 1, message))
     } else {
       try close()
     }
@@ -201,55 +211,61 @@ struct RecordingReader {
   private mutating func readRun(_ reader: inout TokenReader) throws(Diagnostic) {
     try close()
     let name = try reader.name("the name of a run", dashes: true)
-    // Each restart begins a run again, and the last one of a name is the one that counts.
+    // Every restart adds a run with the same name, so at the limit, drop the oldest run that has been
+    // superseded.
     if recording.runs.count == RecordingText.mostRuns {
-      let superseded = recording.runs.indices.first { index in
+      let supersededIndex = recording.runs.indices.first { index in
         recording.runs[(index + 1)...].contains { $0.name == recording.runs[index].name }
       }
-      guard let superseded else {
+      guard let supersededIndex else {
         throw reader.problem("a recording can have at most \(RecordingText.mostRuns) runs", at: name)
       }
-      commandCount -= recording.runs.remove(at: superseded).commands.count
+      commandCount -= recording.runs.remove(at: supersededIndex).commands.count
     }
-    var fresh = OpenRun(
+    var newRun = OpenRun(
       name: name.text, head: ScenarioReader(systems: systems, line: reader.line), line: reader.line)
     if reader.take(word: "from") {
       let names = recording.bookmarks.map(\.name) + recording.runs.map(\.name)
       let token = try reader.name("a run before this one", dashes: true, among: names)
-      guard let other = recording.run(named: token.text) else {
-        let known = names.isEmpty ? "" : " (\(listed(names)))"
-        throw reader.unexpected("a run before this one\(known)", at: token, among: names)
+      guard let baseRun = recording.run(named: token.text) else {
+        let nameList = names.isEmpty ? "" : " (\(listed(names)))"
+        throw reader.unexpected("a run before this one\(nameList)", at: token, among: names)
       }
-      fresh.branches = other.kept(as: name.text).branches
-      fresh.head = ScenarioReader(continuing: other.scenario)
+      newRun.branches = baseRun.kept(as: name.text).branches
+      newRun.head = ScenarioReader(continuing: baseRun.scenario)
     }
     try reader.expectEnd(or: ["from"])
-    open = fresh
+    open = newRun
   }
 
-  /// Completes the run that is being read, and adds it to the recording.
+  /// Finishes the current run, if any, and adds it to the recording.
   private mutating func close() throws(Diagnostic) {
-    guard let last = open else { return }
+    guard let partialRun = open else { return }
     open = nil
     let run: Run
-    if let played = last.run { run = played } else { run = try self.run(of: last) }
-    try count(run.commands.count, line: last.line)
+    if let existingRun = partialRun.run {
+      run = existingRun
+    } else {
+      run = try self.run(of: partialRun)
+    }
+    try count(run.commands.count, line: partialRun.line)
     recording.runs.append(run)
   }
 
-  /// Returns the run with its complete scenario.
-  private mutating func run(of open: OpenRun) throws(Diagnostic) -> Run {
-    let scenario = try open.head.finish()
-    let now = scenario.system.schema.description.version
-    if let version = scenario.version, now != version {
-      let message = "recorded with version \(version) of \(scenario.system.name), the program has \(now)"
-      warnings.append(Diagnostic(line: open.line, column: 1, "\(message): the run may differ"))
+  /// Builds a run from its parsed scenario, and warns if the system's version has changed.
+  private mutating func run(of partialRun: OpenRun) throws(Diagnostic) -> Run {
+    let scenario = try partialRun.head.finish()
+    let currentVersion = scenario.system.schema.description.version
+    if let version = scenario.version, currentVersion != version {
+      let message =
+        "recorded with version \(version) of \(scenario.system.name), the program has \(currentVersion)"
+      warnings.append(Diagnostic(line: partialRun.line, column: 1, "\(message): the run may differ"))
     }
-    return Run(name: open.name, scenario: scenario, branches: open.branches)
+    return Run(name: partialRun.name, scenario: scenario, branches: partialRun.branches)
   }
 
-  private mutating func count(_ commands: Int, line: Int) throws(Diagnostic) {
-    commandCount += commands
+  private mutating func count(_ additionalCount: Int, line: Int) throws(Diagnostic) {
+    commandCount += additionalCount
     guard commandCount <= RecordingText.mostLines else {
       throw Diagnostic(
         line: line, column: 1, "the runs have more than \(RecordingText.mostLines) commands in total")
@@ -267,35 +283,35 @@ struct RecordingReader {
     try open?.head.read(&reader)
   }
 
-  /// Completes the scenario of the open run. All later lines of the run are what was played.
+  /// Ends the current run's scenario, if it's still open, and returns the parser for the run's commands.
   private mutating func play(_ start: TokenReader) throws(Diagnostic) -> CommandText {
     if let text = open?.text { return text }
-    guard var begun = open else {
+    guard var partialRun = open else {
       throw start.unexpected("a run line first", among: ["run", "lesson"])
     }
     open = nil
-    let text = try begun.head.text(at: start)
-    begun.run = try run(of: begun)
-    begun.text = text
-    open = begun
+    let text = try partialRun.head.text(at: start)
+    partialRun.run = try run(of: partialRun)
+    partialRun.text = text
+    open = partialRun
     return text
   }
 
-  // MARK: What was played
+  // MARK: Actions
 
   /// Parses `4s CMD`, `4s reached`, `4s end digest=...` or `4s bookmark NAME`.
   private mutating func readPlayed(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic) {
     let text = try play(start)
     let position = try reader.position()
-    let word = reader.peek
+    let keyword = reader.peek
     switch reader.take(anyOf: ["reached", "end", "bookmark"]) {
     case "reached":
       try reader.expectEnd()
       open?.run?.reach(position)
-    case "end": try readEnd(&reader, position, word)
+    case "end": try readEnd(&reader, position, keyword)
     case "bookmark": try readBookmark(&reader, at: position, start)
     default:
-      if let word, !CommandText.isCommand(word.text) {
+      if let keyword, !CommandText.isCommand(keyword.text) {
         let names = ["reached", "end", "bookmark"] + CommandText.names
         throw reader.unexpected("reached, end, bookmark or a command", among: names)
       }
@@ -305,15 +321,15 @@ struct RecordingReader {
   }
 
   private mutating func readEnd(
-    _ reader: inout TokenReader, _ position: Position, _ word: Token?
+    _ reader: inout TokenReader, _ position: Position, _ keyword: Token?
   ) throws(Diagnostic) {
     let digest = RunDigest(bits: try reader.hash("digest"), stride: try reader.digestStride())
     try reader.expectEnd()
     if let end = open?.run?.end, position.isPast(of: end) {
-      throw reader.problem("the run ends at \(position.text), but was played up to \(end.text)", at: word)
+      throw reader.problem("the run ends at \(position.text), but was played up to \(end.text)", at: keyword)
     }
     open?.run?.reach(position)
-    // If nothing has happened since an earlier digest, that one describes the original run and stays.
+    // If the run hasn't changed since an earlier digest, keep that one, since it describes the original run.
     if hasComparableDigests, open?.run?.digest == nil { open?.run?.digest = digest }
   }
 
@@ -322,8 +338,8 @@ struct RecordingReader {
   ) throws(Diagnostic) {
     _ = try play(start)
     try reader.expectEnd()
-    let place = isUndo ? open?.run?.undo() : open?.run?.redo()
-    guard place != nil else {
+    let position = isUndo ? open?.run?.undo() : open?.run?.redo()
+    guard position != nil else {
       throw start.problem("there is nothing to \(isUndo ? "undo" : "redo") here", at: start.peek)
     }
   }
@@ -334,14 +350,14 @@ struct RecordingReader {
     _ = try play(start)
     let name = try reader.name("a name for the run", dashes: true)
     try reader.expectEnd()
-    if let position { open?.run?.reach(position) }  // the run was played at least up to there
-    guard let kept = open?.run?.kept(until: position, as: name.text) else { return }
+    if let position { open?.run?.reach(position) }  // The run must have gotten this far.
+    guard let bookmark = open?.run?.kept(until: position, as: name.text) else { return }
     recording.bookmarks.removeAll { $0.name == name.text }
     guard recording.bookmarks.count < RecordingText.mostRuns else {
       throw reader.problem("a recording can have at most \(RecordingText.mostRuns) bookmarks", at: name)
     }
-    recording.bookmarks.append(kept)
-    try count(kept.commands.count, line: reader.line)
+    recording.bookmarks.append(bookmark)
+    try count(bookmark.commands.count, line: reader.line)
   }
 }
 

@@ -1,7 +1,7 @@
 import Engine
 
-/// How a replay differs from the run that was recorded: the model has a new version, the digest doesn't
-/// match, or both.
+/// A discrepancy between a recorded run and its replay: a different model version, a different digest, or
+/// both.
 package struct ReplayMismatch: Equatable, Sendable {
   package struct Versions: Equatable, Sendable {
     package let recorded: Int
@@ -9,9 +9,9 @@ package struct ReplayMismatch: Equatable, Sendable {
   }
 
   package let system: String
-  /// Nil if the model's version is unchanged, or the recording doesn't name one.
+  /// The two model versions, or nil if they're the same or the recording doesn't specify one.
   package let versions: Versions?
-  /// Whether the replay has the recorded digest; nil if the recording has none.
+  /// Whether the replay matches the recorded digest, or nil if the recording has no digest.
   package let isInSync: Bool?
 
   /// Compares a recorded run with the world at the end of its replay. Returns nil if they agree.
@@ -24,7 +24,7 @@ package struct ReplayMismatch: Equatable, Sendable {
     if versions == nil, isInSync != false { return nil }
   }
 
-  /// One sentence, without a period, that says what changed and what that means for the run.
+  /// A one-sentence explanation for the user, without a final period.
   package var sentence: String {
     guard let versions else {
       return "This recording is out of sync: replaying it doesn't give the run that was recorded"

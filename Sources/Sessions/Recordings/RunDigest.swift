@@ -6,7 +6,8 @@ import Engine
 /// user waits to quit. Long runs are therefore sampled; see `World.digest(stride:)`.
 package struct RunDigest: Equatable, Sendable {
   package let bits: UInt64
-  /// One trace record in every `stride` was hashed in full. With 1, `bits` is what `netsplit run` prints.
+  /// The sampling interval: one in every `stride` trace records is hashed in full. If it's 1, `bits` equals
+  /// the digest that `netsplit run` prints.
   package let stride: Int
 
   /// Roughly how many records of a long run are hashed in full, at about 4 µs each.
@@ -25,7 +26,7 @@ package struct RunDigest: Equatable, Sendable {
 
   package func matches(_ world: any World) -> Bool { world.digest(stride: stride) == bits }
 
-  /// The digest as a recording writes it, such as `digest=9f3c61d2a07be845 stride=65`.
+  /// The digest in recording syntax, such as `digest=9f3c61d2a07be845 stride=65`.
   package var text: String {
     "digest=\(RecordingText.digestText(bits))" + (stride == 1 ? "" : " stride=\(stride)")
   }

@@ -1,13 +1,13 @@
 import Engine
 
-/// The start of a run: its system, its seed, its nodes and clients, and the commands of its script.
+/// The setup for a run: its system, seed, nodes and clients, and any scripted commands.
 package struct Scenario: Equatable, Sendable {
   package var system: SystemEntry
-  /// The version of the model that the text names; nil if it names none.
+  /// The model version that the scenario specifies, if any.
   package var version: Int?
   package var seed: UInt64
   package var roster: Roster
-  /// The commands, ordered by position. Commands without a time are at 0 s.
+  /// The scripted commands, sorted by position. Commands without a time execute at the start.
   package var script: [Timed<Command>]
 
   package init(
@@ -19,87 +19,91 @@ package struct Scenario: Equatable, Sendable {
     self.roster = roster
     self.script = script
   }
+
   package var setup: Setup { Setup(seed: seed, roster: roster) }
 
-  /// The same scenario, labeled with the model version that this program runs, whichever one it named before.
+  /// A copy of the scenario with `version` set to the model's current version.
   var withCurrentVersion: Scenario {
     var copy = self
     copy.version = system.schema.description.version
     return copy
   }
 
-  /// The same scenario with one setting changed from the start, or with another command at the start.
+  /// Returns a copy of the scenario with `command` applied at the start. A `set` command replaces the
+  /// setting's initial value, and one that sets the node count resizes the roster instead.
   package func beginning(with command: Command) -> Scenario {
     var copy = self
     copy.script = script.without(settingOf: command)
-    if let roster = system.schema.resized(roster, by: command) {
-      copy.script = copy.script.translated(from: self.roster, to: roster)
-      copy.roster = roster
+    if let newRoster = system.schema.resized(roster, by: command) {
+      copy.script = copy.script.translated(from: roster, to: newRoster)
+      copy.roster = newRoster
       return copy
     }
-    // The other commands at the start could change the setting too, so the new one comes after them.
-    let place = copy.script.prefix { $0.position == .start }.count
-    copy.script.insert(Timed(.start, command), at: place)
+    // Insert it after the other initial commands, so that they can't override it.
+    let index = copy.script.prefix { $0.position == .start }.count
+    copy.script.insert(Timed(.start, command), at: index)
     return copy
   }
 }
 
 extension [Timed<Command>] {
-  /// The same commands without an old value of a setting at the start, which would replace the new one.
+  /// Removes any commands at time zero that set the same parameter as `command` and would override it.
   func without(settingOf command: Command) -> Self {
-    guard case .set(let new, _) = command else { return self }
+    guard case .set(let parameter, _) = command else { return self }
     return filter {
-      guard case .set(let old, _) = $0.content else { return true }
-      return old != new || $0.position.instant != .zero
+      guard case .set(let otherParameter, _) = $0.content else { return true }
+      return otherParameter != parameter || $0.position.instant != .zero
     }
   }
 
-  /// The same commands for another roster, where the same names can have other places. Commands for somebody
-  /// who does not take part there are left out.
-  package func translated(from old: Roster, to new: Roster) -> Self {
-    guard old.names != new.names else { return self }
-    let before = CommandText(roster: old)
-    let after = CommandText(roster: new)
+  /// Maps the commands to another roster, in which the same names may have different IDs. Commands that refer
+  /// to a node or client missing from `newRoster` are dropped.
+  package func translated(from oldRoster: Roster, to newRoster: Roster) -> Self {
+    guard oldRoster.names != newRoster.names else { return self }
+    let printer = CommandText(roster: oldRoster)
+    let parser = CommandText(roster: newRoster)
     return compactMap { timed in
-      (try? after.parse(before.print(timed.content))).map { Timed(timed.position, $0) }
+      (try? parser.parse(printer.print(timed.content))).map { Timed(timed.position, $0) }
     }
   }
 }
 
 extension Schema {
-  /// The parameter that is the number of nodes; nil if a system has no such parameter.
+  /// The parameter that sets the number of nodes, if the system has one.
   package var nodeCount: ParameterSchema? { parameters.first(where: \.isNodeCount) }
 
-  /// Who takes part if a scenario names nobody: the nodes and clients of the description, or as many nodes as
-  /// one of the settings says.
+  /// Returns the system's default nodes and clients, resized if one of `settings` sets the node count.
   package func roster(with settings: [Command] = []) -> Roster {
-    let usual = Roster(nodes: description.nodes, clients: description.clients)
-    return settings.reduce(usual) { resized($0, by: $1) ?? $0 }
+    let defaultRoster = Roster(nodes: description.nodes, clients: description.clients)
+    return settings.reduce(defaultRoster) { resized($0, by: $1) ?? $0 }
   }
 
-  /// The roster with as many nodes as a setting says; nil for every other command. The first nodes stay. New
-  /// ones have their usual names, and then the next letters or names such as `n13`.
+  /// Returns `roster` resized to the node count in `setting`, or nil if `setting` doesn't set the node count.
+  ///
+  /// Existing nodes keep their names. Added nodes take the system's default names first, then continue with
+  /// letters or with names such as `n13`.
   package func resized(_ roster: Roster, by setting: Command) -> Roster? {
     guard case .set(let name, .int(let count)) = setting, name == nodeCount?.name else { return nil }
-    var new = roster
-    new.nodes = Array(roster.nodes.prefix(count))
-    if description.nodes.starts(with: new.nodes) { new.nodes = Array(description.nodes.prefix(count)) }
+    var result = roster
+    result.nodes = Array(roster.nodes.prefix(count))
+    if description.nodes.starts(with: result.nodes) { result.nodes = Array(description.nodes.prefix(count)) }
     let letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ".map(String.init)
-    if letters.starts(with: new.nodes) {
-      new.nodes = Array(letters.filter { name in !roster.clients.contains { $0.name == name } }.prefix(count))
+    if letters.starts(with: result.nodes) {
+      result.nodes = Array(
+        letters.filter { name in !roster.clients.contains { $0.name == name } }.prefix(count))
     }
-    var number = new.nodes.count
-    while new.nodes.count < count {
+    var number = result.nodes.count
+    while result.nodes.count < count {
       number += 1
-      if !roster.names.contains("n\(number)") { new.nodes.append("n\(number)") }
+      if !roster.names.contains("n\(number)") { result.nodes.append("n\(number)") }
     }
-    for index in new.clients.indices where !new.nodes.contains(new.clients[index].near) {
-      new.clients[index].near = new.nodes[0]
+    for index in result.clients.indices where !result.nodes.contains(result.clients[index].near) {
+      result.clients[index].near = result.nodes[0]
     }
-    let names = new.names
-    for index in new.groups.indices { new.groups[index].members.removeAll { !names.contains($0) } }
-    // A region or rack without members can't be written in a recording.
-    new.groups.removeAll(where: \.members.isEmpty)
-    return new
+    let names = result.names
+    for index in result.groups.indices { result.groups[index].members.removeAll { !names.contains($0) } }
+    // The recording format can't represent an empty region or rack.
+    result.groups.removeAll(where: \.members.isEmpty)
+    return result
   }
 }

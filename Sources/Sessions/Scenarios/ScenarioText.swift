@@ -1,32 +1,33 @@
 import Engine
 
-/// Parses a scenario line by line, from a fence of a lesson, the head of a recording, or a file.
+/// Parses a scenario line by line, whether it comes from a lesson, a recording or its own file.
 ///
-/// `system` comes first. Then come the nodes and clients, with `nodes` before `client`, `region` and `rack`,
-/// and then the commands. Commands without a time happen at the start, in order. `seed` can be anywhere.
+/// A scenario starts with `system`, followed by `nodes`, then any `client`, `region` and `rack` statements,
+/// and finally the commands. `seed` can appear anywhere. Commands without a time execute at the start, in
+/// order.
 package struct ScenarioReader {
   private let systems: Catalog
   private var system: SystemEntry?
   private var version: Int?
   private var seed: UInt64?
   private var nodes: [String]?
-  /// Whether a `nodes` statement has named the nodes. After that, no setting changes who takes part.
+  /// Whether there was an explicit `nodes` statement, after which settings no longer resize the roster.
   private var hasNamedNodes = false
   private var clients: [Client]?
   private var groups: [Group] = []
   private var script: [Timed<Command>] = []
   private var commandText: CommandText?
   private var lastLine: Int
-  /// The scenario that this one continues.
+  /// The scenario being extended, if any.
   private var base: Scenario?
 
-  /// - Parameter line: The line where the scenario begins, for the error message about an empty scenario.
+  /// - Parameter line: The scenario's first line number, used to report an empty scenario.
   package init(systems: Catalog, line: Int = 1) {
     self.systems = systems
     lastLine = line
   }
 
-  /// Continues a complete scenario. Only more commands and another seed can be added.
+  /// Creates a reader that extends an existing scenario. It accepts only commands and a new seed.
   init(continuing scenario: Scenario) {
     self.init(systems: Catalog([]))
     system = scenario.system
@@ -39,7 +40,7 @@ package struct ScenarioReader {
     commandText = CommandText(roster: scenario.roster, schema: scenario.system.schema)
   }
 
-  /// The statements of a scenario that are not commands.
+  /// The keywords of the statements that aren't commands.
   static let statements = ["system", "seed", "nodes", "client", "region", "rack"]
 
   var hasSystem: Bool { system != nil }
@@ -51,26 +52,26 @@ package struct ScenarioReader {
 
   mutating func read(_ reader: inout TokenReader) throws(Diagnostic) {
     lastLine = reader.line
-    guard let first = reader.peek else { return }
+    guard let keyword = reader.peek else { return }
     let start = reader
     switch reader.take(anyOf: ScenarioReader.statements) {
-    case "system": try readSystem(&reader, first)
-    case "seed": try readSeed(&reader, first)
-    case "nodes": try readNodes(&reader, first)
-    case "client": try readClient(&reader, first)
-    case "region": try readGroup(.region, &reader, first)
-    case "rack": try readGroup(.rack, &reader, first)
+    case "system": try readSystem(&reader, keyword)
+    case "seed": try readSeed(&reader, keyword)
+    case "nodes": try readNodes(&reader, keyword)
+    case "client": try readClient(&reader, keyword)
+    case "region": try readGroup(.region, &reader, keyword)
+    case "rack": try readGroup(.rack, &reader, keyword)
     default:
-      if first.text == "until" {
-        throw reader.problem("until belongs in a run or a script; a scenario has no end", at: first)
+      if keyword.text == "until" {
+        throw reader.problem("until belongs in a run or a script; a scenario has no end", at: keyword)
       }
       try readCommand(&reader, start)
     }
   }
 
-  /// Returns the text form of commands for this scenario. After this call no node or client can be added.
+  /// Finalizes the roster and returns a command parser for it. No nodes or clients can be added afterward.
   ///
-  /// - Throws: A diagnostic if no `system` has been read.
+  /// - Throws: A diagnostic if there hasn't been a `system` line.
   mutating func text(at reader: TokenReader) throws(Diagnostic) -> CommandText {
     if let commandText { return commandText }
     guard let schema = system?.schema else {
@@ -81,7 +82,9 @@ package struct ScenarioReader {
     return text
   }
 
-  /// - Throws: A diagnostic if no `system` has been read.
+  /// Returns the parsed scenario.
+  ///
+  /// - Throws: A diagnostic if there was no `system` line.
   package func finish() throws(Diagnostic) -> Scenario {
     guard let system else {
       throw Diagnostic(
@@ -92,7 +95,8 @@ package struct ScenarioReader {
       roster: base?.roster ?? roster(of: system.schema), script: sortedByPosition(script))
   }
 
-  /// The default nodes and clients are those of its description. With `nodes` alone there are no clients.
+  /// Returns the roster so far, with the system's defaults filled in. Specifying `nodes` also drops the
+  /// default clients.
   private func roster(of schema: Schema) -> Roster {
     Roster(
       nodes: nodes ?? schema.description.nodes,
@@ -108,12 +112,12 @@ package struct ScenarioReader {
     }
     if !isTimed, try readNodeCount(&reader) { return }
     let text = try text(at: reader)
-    let room = TextLimits.commands - script.count
+    let remainingCapacity = TextLimits.commands - script.count
     if isTimed {
-      script += try TimedText(text: text).read(&reader, room: room)
+      script += try TimedText(text: text).read(&reader, room: remainingCapacity)
     } else {
       let commands = try text.parse(&reader)
-      guard commands.count <= room else { throw TimedText.tooMany(start) }
+      guard commands.count <= remainingCapacity else { throw TimedText.tooMany(start) }
       script += commands.map { Timed(.start, $0) }
     }
   }
@@ -122,38 +126,41 @@ package struct ScenarioReader {
 // MARK: - Statements
 
 extension ScenarioReader {
-  /// Reads a node-count setting as shorthand for the `nodes` statement. Returns false for any other line.
+  /// Parses a node-count setting as shorthand for a `nodes` statement. Returns false for any other line.
   ///
-  /// After an explicit `nodes` statement the setting is an ordinary command. It shows up in the trace like
-  /// any other, so a printed scenario reads back as exactly the same run.
+  /// After an explicit `nodes` statement, the setting is an ordinary command that appears in the trace, so a
+  /// printed scenario parses back to exactly the same run.
   private mutating func readNodeCount(_ reader: inout TokenReader) throws(Diagnostic) -> Bool {
     guard commandText == nil, !hasNamedNodes else { return false }
-    guard let schema = system?.schema, let dial = schema.nodeCount else { return false }
-    var words = reader
-    guard words.take(word: "set"), words.take(word: dial.name) else { return false }
+    guard let schema = system?.schema, let parameter = schema.nodeCount else { return false }
+    var lookahead = reader
+    guard lookahead.take(word: "set"), lookahead.take(word: parameter.name) else { return false }
     let roster = roster(of: schema)
     let commands = try CommandText(roster: roster, schema: schema).parse(&reader)
-    guard let setting = commands.first, let new = schema.resized(roster, by: setting) else { return false }
-    nodes = new.nodes
-    clients = new.clients
-    groups = new.groups
+    guard let setting = commands.first, let newRoster = schema.resized(roster, by: setting) else {
+      return false
+    }
+    nodes = newRoster.nodes
+    clients = newRoster.clients
+    groups = newRoster.groups
     return true
   }
 
-  private mutating func readSystem(_ reader: inout TokenReader, _ first: Token) throws(Diagnostic) {
-    guard !hasSystem else { throw reader.problem("system appears twice", at: first) }
-    let known = systems.names
-    let token = try reader.name("the name of a system (\(listed(known)))", dashes: true, among: known)
-    guard let found = systems[token.text] else {
-      throw reader.unexpected("a system (\(listed(known)))", at: token, among: known)
+  private mutating func readSystem(_ reader: inout TokenReader, _ keyword: Token) throws(Diagnostic) {
+    guard !hasSystem else { throw reader.problem("system appears twice", at: keyword) }
+    let systemNames = systems.names
+    let token = try reader.name(
+      "the name of a system (\(listed(systemNames)))", dashes: true, among: systemNames)
+    guard let entry = systems[token.text] else {
+      throw reader.unexpected("a system (\(listed(systemNames)))", at: token, among: systemNames)
     }
     if reader.take(word: "version") { version = try reader.integer("a version", in: 1...1_000_000) }
     try reader.expectEnd(or: version == nil ? ["version"] : [])
-    system = found
+    system = entry
   }
 
-  private mutating func readSeed(_ reader: inout TokenReader, _ first: Token) throws(Diagnostic) {
-    guard seed == nil else { throw reader.problem("seed appears twice", at: first) }
+  private mutating func readSeed(_ reader: inout TokenReader, _ keyword: Token) throws(Diagnostic) {
+    guard seed == nil else { throw reader.problem("seed appears twice", at: keyword) }
     let expected = "a seed from 0 to \(UInt64.max)"
     let token = try reader.bare(expected)
     guard TimedText.startsWithDigit(token.text), let value = UInt64(token.text) else {
@@ -164,19 +171,19 @@ extension ScenarioReader {
   }
 
   /// Throws if a node, client or group is declared after the first command, or before `system`.
-  private func checkIsOpen(_ reader: TokenReader, _ first: Token) throws(Diagnostic) {
+  private func checkIsOpen(_ reader: TokenReader, _ keyword: Token) throws(Diagnostic) {
     guard hasSystem else {
-      throw reader.unexpected("a system line first", at: first, among: ["system"])
+      throw reader.unexpected("a system line first", at: keyword, among: ["system"])
     }
     guard commandText == nil else {
-      throw reader.problem("\(first.text) must come before the first command", at: first)
+      throw reader.problem("\(keyword.text) must come before the first command", at: keyword)
     }
   }
 
-  private mutating func readNodes(_ reader: inout TokenReader, _ first: Token) throws(Diagnostic) {
-    try checkIsOpen(reader, first)
+  private mutating func readNodes(_ reader: inout TokenReader, _ keyword: Token) throws(Diagnostic) {
+    try checkIsOpen(reader, keyword)
     guard nodes == nil, clients == nil, groups.isEmpty else {
-      throw reader.problem("nodes must appear once, before client, region and rack", at: first)
+      throw reader.problem("nodes must appear once, before client, region and rack", at: keyword)
     }
     var names: [String] = []
     repeat {
@@ -186,15 +193,16 @@ extension ScenarioReader {
       }
       names.append(token.text)
     } while !reader.isAtEnd
-    if let dial = system?.schema.nodeCount, !dial.isInRange(.int(names.count)) {
-      throw reader.problem("\(dial.name) takes \(dial.range), but this lists \(names.count) nodes", at: first)
+    if let parameter = system?.schema.nodeCount, !parameter.isInRange(.int(names.count)) {
+      throw reader.problem(
+        "\(parameter.name) takes \(parameter.range), but this lists \(names.count) nodes", at: keyword)
     }
     nodes = names
     hasNamedNodes = true
   }
 
-  private mutating func readClient(_ reader: inout TokenReader, _ first: Token) throws(Diagnostic) {
-    try checkIsOpen(reader, first)
+  private mutating func readClient(_ reader: inout TokenReader, _ keyword: Token) throws(Diagnostic) {
+    try checkIsOpen(reader, keyword)
     let token = try newName("the name of a client", &reader, taken: namesSoFar)
     guard (clients ?? []).count < TextLimits.clients else {
       throw reader.problem("a run can have at most \(TextLimits.clients) clients", at: token)
@@ -202,9 +210,11 @@ extension ScenarioReader {
     try reader.expect(word: "near")
     var client = Client(name: token.text, near: try node(&reader))
     if reader.take(word: "timeout") {
-      let time = reader.peek
+      let timeoutToken = reader.peek
       client.timeout = try reader.time("a timeout such as 1s")
-      if client.timeout == .zero { throw reader.problem("a timeout must be longer than 0s", at: time) }
+      if client.timeout == .zero {
+        throw reader.problem("a timeout must be longer than 0s", at: timeoutToken)
+      }
     }
     if reader.take(word: "tries") { client.tries = try reader.integer("a number of tries", in: 1...100) }
     try reader.expectEnd(or: ["timeout", "tries"])
@@ -212,9 +222,9 @@ extension ScenarioReader {
   }
 
   private mutating func readGroup(
-    _ kind: Group.Kind, _ reader: inout TokenReader, _ first: Token
+    _ kind: Group.Kind, _ reader: inout TokenReader, _ keyword: Token
   ) throws(Diagnostic) {
-    try checkIsOpen(reader, first)
+    try checkIsOpen(reader, keyword)
     let name = try newName("the name of a \(kind.rawValue)", &reader, taken: namesSoFar)
     guard groups.count < TextLimits.groups else {
       throw reader.problem("a run can have at most \(TextLimits.groups) regions and racks", at: name)
@@ -226,8 +236,8 @@ extension ScenarioReader {
       if members.contains(member) {
         throw reader.problem("\(member) appears twice", at: token)
       }
-      if let other = groups.first(where: { $0.kind == kind && $0.members.contains(member) }) {
-        throw reader.problem("\(member) is already in the \(kind.rawValue) \(other.name)", at: token)
+      if let otherGroup = groups.first(where: { $0.kind == kind && $0.members.contains(member) }) {
+        throw reader.problem("\(member) is already in the \(kind.rawValue) \(otherGroup.name)", at: token)
       }
       members.append(member)
     } while !reader.isAtEnd
@@ -260,26 +270,26 @@ extension ScenarioReader {
   }
 }
 
-/// The text format of scenarios.
+/// Parses and prints scenarios.
 package enum ScenarioText {
-  /// Parses the lines of a scenario, which are numbered from 1.
+  /// Parses a scenario. Diagnostics number the lines from 1.
   package static func read(_ lines: [String], systems: Catalog) throws(Diagnostic) -> Scenario {
     var reader = ScenarioReader(systems: systems)
     for (index, line) in lines.enumerated() { try reader.read(line, line: index + 1) }
     return try reader.finish()
   }
 
-  /// Returns the lines of a scenario. They parse to an equal scenario.
+  /// Formats a scenario as lines that `read` parses back to an equal value.
   package static func print(_ scenario: Scenario) -> [String] {
     let version = scenario.version.map { " version \($0)" } ?? ""
     var lines = ["system \(scenario.system.name)\(version)", "seed \(scenario.seed)"]
     if !scenario.roster.nodes.isEmpty {
       lines.append("nodes " + scenario.roster.nodes.joined(separator: " "))
     }
-    let usual = Client(name: "", near: "")
+    let defaults = Client(name: "", near: "")
     for client in scenario.roster.clients {
-      let timeout = client.timeout == usual.timeout ? "" : " timeout \(client.timeout.text)"
-      let tries = client.tries == usual.tries ? "" : " tries \(client.tries)"
+      let timeout = client.timeout == defaults.timeout ? "" : " timeout \(client.timeout.text)"
+      let tries = client.tries == defaults.tries ? "" : " tries \(client.tries)"
       lines.append("client \(client.name) near \(client.near)\(timeout)\(tries)")
     }
     for group in scenario.roster.groups {
@@ -287,8 +297,8 @@ package enum ScenarioText {
     }
     let text = CommandText(roster: scenario.roster)
     for timed in scenario.script {
-      let when = timed.position == .start ? "" : "at \(timed.position.text) "
-      lines.append(when + text.print(timed.content))
+      let timePrefix = timed.position == .start ? "" : "at \(timed.position.text) "
+      lines.append(timePrefix + text.print(timed.content))
     }
     return lines
   }

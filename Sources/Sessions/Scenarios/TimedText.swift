@@ -1,6 +1,6 @@
 import Engine
 
-/// The limits for the text of scenarios, scripts and recordings.
+/// Size limits enforced when parsing scenarios, scripts and recordings.
 package enum TextLimits {
   package static let nodes = 200
   package static let clients = 50
@@ -13,16 +13,20 @@ package enum TextLimits {
 struct TimedText {
   let text: CommandText
 
-  /// Whether a line begins with a time, `at` or `every`.
+  /// Returns true if the line starts with a time, `at` or `every`.
   static func begins(_ reader: TokenReader) -> Bool {
     guard let token = reader.peek, token.kind == .bare else { return false }
     return token.text == "at" || token.text == "every" || startsWithDigit(token.text)
   }
+
   static func startsWithDigit(_ text: String) -> Bool {
-    text.utf8.first.map { (0x30...0x39).contains($0) } ?? false
+    guard let byte = text.utf8.first else { return false }
+    return (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
   }
 
-  /// Returns the commands of one line with their positions. `room` is how many are still allowed.
+  /// Parses one line into timed commands.
+  ///
+  /// - Throws: A diagnostic if the line is invalid or expands to more than `maxCommands` commands.
   func read(_ reader: inout TokenReader, room: Int) throws(Diagnostic) -> [Timed<Command>] {
     let start = reader
     if reader.take(word: "every") { return try every(&reader, start, room: room) }
@@ -32,33 +36,34 @@ struct TimedText {
     return commands.map { Timed(position, $0) }
   }
 
-  /// Parses `every TIME [from TIME] until TIME CMD`. The first command comes at `from`, or else after one
-  /// interval. The last one can be exactly at `until`.
+  /// Parses `every TIME [from TIME] until TIME CMD`. The first repetition is at `from`, which defaults to one
+  /// interval, and `until` is inclusive.
   private func every(
     _ reader: inout TokenReader, _ start: TokenReader, room: Int
   ) throws(Diagnostic) -> [Timed<Command>] {
-    let token = reader.peek
+    let intervalToken = reader.peek
     let interval = try reader.time("an interval such as 500ms").inMicroseconds
-    guard interval > 0 else { throw reader.problem("an interval must be longer than 0s", at: token) }
-    let from = reader.take(word: "from") ? try reader.time().inMicroseconds : interval
+    guard interval > 0 else { throw reader.problem("an interval must be longer than 0s", at: intervalToken) }
+    let firstTime = reader.take(word: "from") ? try reader.time().inMicroseconds : interval
     guard reader.take(word: "until") else {
       throw reader.unexpected(
         "until and a time, so that it doesn't repeat forever", among: ["from", "until"])
     }
     let endToken = reader.peek
-    let end = try reader.time().inMicroseconds
-    guard from <= end else {
-      throw reader.problem("this ends before it begins, at \(Duration.microseconds(from).text)", at: endToken)
+    let endTime = try reader.time().inMicroseconds
+    guard firstTime <= endTime else {
+      throw reader.problem(
+        "this ends before it begins, at \(Duration.microseconds(firstTime).text)", at: endToken)
     }
     let commands = try text.parse(&reader)
-    let count = (end - from) / interval + 1
-    guard count <= Int64(room / commands.count) else { throw TimedText.tooMany(start) }
-    var lines: [Timed<Command>] = []
-    for index in 0..<count {
-      let position = Position(Instant(microseconds: from + index * interval))
-      lines += commands.map { Timed(position, $0) }
+    let repeatCount = (endTime - firstTime) / interval + 1
+    guard repeatCount <= Int64(room / commands.count) else { throw TimedText.tooMany(start) }
+    var timedCommands: [Timed<Command>] = []
+    for index in 0..<repeatCount {
+      let position = Position(Instant(microseconds: firstTime + index * interval))
+      timedCommands += commands.map { Timed(position, $0) }
     }
-    return lines
+    return timedCommands
   }
 
   static func tooMany(_ reader: TokenReader) -> Diagnostic {
@@ -68,7 +73,7 @@ struct TimedText {
   }
 }
 
-/// Returns the commands ordered by position. Commands at the same position keep their order.
+/// Sorts commands by position. The sort is stable, so commands at the same position keep their order.
 package func sortedByPosition<Content>(_ commands: [Timed<Content>]) -> [Timed<Content>] {
   commands.sorted { $0.position < $1.position }
 }

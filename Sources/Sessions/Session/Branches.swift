@@ -1,33 +1,38 @@
 import Engine
 
 extension Position {
-  /// Whether this position is before `other`. Two commands at the same instant are in the order of their
-  /// lines, so neither is before the other unless both positions count events and this one counts fewer.
+  /// Returns true if this position is strictly before `other`.
+  ///
+  /// Unlike `<`, this treats two positions at the same instant as unordered unless both have an event count.
+  /// Commands at such positions run in the order they were issued.
   package func isPast(of other: Position) -> Bool {
     guard instant == other.instant else { return instant < other.instant }
-    guard let events, let others = other.events else { return false }
-    return events < others
+    guard let events, let otherEvents = other.events else { return false }
+    return events < otherEvents
   }
 }
 
-/// The commands of a run's present branch, how far it has been played, and what undo and redo restore.
+/// The current branch of a run, plus the undo and redo history that leads to its other branches.
 ///
-/// One undo takes back one action. If that action cut off a future, the undo restores all of it.
+/// Issuing a command in the past replaces everything after it and starts a new branch. A single undo removes
+/// that command and restores everything it replaced.
 package struct Branches: Equatable, Sendable {
-  /// An alternative course of the run, which undo or redo can restore.
+  /// A version of the run that undo or redo can restore.
   private struct Course: Equatable, Sendable {
-    /// The number of commands before the two courses separate.
+    /// The number of leading commands that it shares with the version it replaces.
     var prefix: Int
+    /// The commands that follow the shared ones.
     var commands: [Timed<Command>]
     var end: Position
-    /// The position of the action that undo removes or redo restores.
+    /// The position of the command that undo removes or redo restores.
     var action: Position
-    /// Whether the action cut off a future, so that both courses are branches of the run.
+    /// Whether that command was issued in the past, which makes the two versions separate branches.
     var isFork: Bool
   }
-  /// The commands in the order in which they happen.
+
+  /// The current branch's commands, in execution order.
   package private(set) var commands: [Timed<Command>]
-  /// The live edge: the position up to which the present branch has been played.
+  /// How far the current branch has been simulated.
   package private(set) var end: Position
   private var undone: [Course] = []
   private var redone: [Course] = []
@@ -37,82 +42,97 @@ package struct Branches: Equatable, Sendable {
     self.end = end
   }
 
-  /// The number of this branch, from 1. Every action in the past begins a new branch.
+  /// The current branch's number, starting at 1.
   package var number: Int { undone.count(where: \.isFork) + 1 }
   /// The number of branches that undo and redo can reach, including this one.
   package var count: Int { number + redone.count(where: \.isFork) }
-  /// The other branches that undo and redo can reach. `start` is the time at which a branch separates, and
-  /// `end` the time up to which it was played.
+
+  /// The other branches that undo and redo can reach, each with the time at which it forks (`start`) and how
+  /// far it was simulated (`end`).
   package var others: [(number: Int, start: Instant, end: Instant)] {
-    let before = undone.filter(\.isFork)
-    let after = redone.filter(\.isFork).reversed()
-    return before.enumerated().map { ($0.offset + 1, $0.element.action.instant, $0.element.end.instant) }
-      + after.enumerated().map { (number + $0.offset + 1, $0.element.action.instant, $0.element.end.instant) }
-  }
-  /// The position at which this branch left the previous one; nil for the first branch.
-  package var fork: Position? { undone.last(where: \.isFork)?.action }
-  /// The number of undos that lead to the end of the previous branch; 0 if there is none.
-  package var undosToBranch: Int {
-    undone.lastIndex(where: \.isFork).map { undone.count - $0 } ?? 0
-  }
-  /// The number of redos that lead to the known end of the next branch; 0 if there is none.
-  package var redosToBranch: Int {
-    guard let next = redone.lastIndex(where: \.isFork) else { return 0 }
-    let following = redone[..<next].lastIndex(where: \.isFork)
-    return redone.count - (following.map { $0 + 1 } ?? 0)
+    let earlierBranches = undone.filter(\.isFork).enumerated().map { offset, branch in
+      (offset + 1, branch.action.instant, branch.end.instant)
+    }
+    let laterBranches = redone.filter(\.isFork).reversed().enumerated().map { offset, branch in
+      (number + offset + 1, branch.action.instant, branch.end.instant)
+    }
+    return earlierBranches + laterBranches
   }
 
-  /// The command that the next redo brings back.
+  /// Where this branch forked from the previous one, or nil if it's the first.
+  package var fork: Position? { undone.last(where: \.isFork)?.action }
+
+  /// The number of undos needed to reach the end of the previous branch, or 0 if there isn't one.
+  package var undosToBranch: Int {
+    guard let forkIndex = undone.lastIndex(where: \.isFork) else { return 0 }
+    return undone.count - forkIndex
+  }
+
+  /// The number of redos needed to reach the end of the next branch, or 0 if there isn't one.
+  package var redosToBranch: Int {
+    guard let nextFork = redone.lastIndex(where: \.isFork) else { return 0 }
+    guard let followingFork = redone[..<nextFork].lastIndex(where: \.isFork) else { return redone.count }
+    return redone.count - (followingFork + 1)
+  }
+
+  /// The command that the next redo would restore.
   package var nextRedone: Timed<Command>? { redone.last?.commands.first }
 
   package var canUndo: Bool { !undone.isEmpty }
   package var canRedo: Bool { !redone.isEmpty }
 
-  /// Whether a command at this position would cut off later commands or a later part that was played.
+  /// Returns true if a command at `position` would be in the past, and so would start a new branch.
   package func wouldCut(at position: Position) -> Bool {
-    position.isPast(of: end) || (commands.last.map { position.isPast(of: $0.position) } ?? false)
+    if position.isPast(of: end) { return true }
+    guard let lastCommand = commands.last else { return false }
+    return position.isPast(of: lastCommand.position)
   }
 
-  /// Adds a command. A command in the past cuts off everything after it.
+  /// Adds a command, replacing everything after `position`, and clears the redo history.
   package mutating func submit(_ command: Command, at position: Position) {
-    var prefix = commands.count
-    while prefix > 0, position.isPast(of: commands[prefix - 1].position) { prefix -= 1 }
+    var sharedCount = commands.count
+    while sharedCount > 0, position.isPast(of: commands[sharedCount - 1].position) { sharedCount -= 1 }
     undone.append(
       Course(
-        prefix: prefix, commands: Array(commands[prefix...]), end: end, action: position,
+        prefix: sharedCount, commands: Array(commands[sharedCount...]), end: end, action: position,
         isFork: wouldCut(at: position)))
     redone = []
-    commands.removeSubrange(prefix...)
+    commands.removeSubrange(sharedCount...)
     commands.append(Timed(position, command))
     end = position
   }
 
-  /// Records that the run was played up to this position. A position in the past changes nothing.
+  /// Records that the run has been simulated up to `position`. Does nothing if that's in the past.
   package mutating func reach(_ position: Position) {
-    if !position.isPast(of: end), !(end.instant == position.instant && end.events == nil) { end = position }
+    // An end without an event count already covers every event at its instant.
+    let isCovered = end.instant == position.instant && end.events == nil
+    guard !position.isPast(of: end), !isCovered else { return }
+    end = position
   }
 
-  /// Undoes the last action and restores the future that it cut off. Returns its position, if there is one.
+  /// Removes the last command and restores whatever it replaced. Returns the command's position, or nil if
+  /// there's nothing to undo.
   package mutating func undo() -> Position? {
-    guard let course = undone.popLast() else { return nil }
-    redone.append(swap(course))
-    return course.action
+    guard let alternative = undone.popLast() else { return nil }
+    redone.append(swap(alternative))
+    return alternative.action
   }
 
-  /// Redoes the last undone action with everything that followed it. Returns its position, if there is one.
+  /// Restores the last undone command and everything that followed it. Returns the command's position, or nil
+  /// if there's nothing to redo.
   package mutating func redo() -> Position? {
-    guard let course = redone.popLast() else { return nil }
-    undone.append(swap(course))
-    return course.action
+    guard let alternative = redone.popLast() else { return nil }
+    undone.append(swap(alternative))
+    return alternative.action
   }
 
-  /// Switches to another course, and returns the previous one.
-  private mutating func swap(_ course: Course) -> Course {
-    let other = Course(
-      prefix: course.prefix, commands: Array(commands[course.prefix...]), end: end, action: course.action,
-      isFork: course.isFork)
-    commands.replaceSubrange(course.prefix..., with: course.commands)
-    end = course.end
-    return other
+  /// Makes `alternative` the current version and returns the one it replaces.
+  private mutating func swap(_ alternative: Course) -> Course {
+    let previous = Course(
+      prefix: alternative.prefix, commands: Array(commands[alternative.prefix...]), end: end,
+      action: alternative.action, isFork: alternative.isFork)
+    commands.replaceSubrange(alternative.prefix..., with: alternative.commands)
+    end = alternative.end
+    return previous
   }
 }

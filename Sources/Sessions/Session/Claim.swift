@@ -1,19 +1,20 @@
 import Checkers
 import Engine
 
-/// What a learner says of a run, and the program can judge. It changes nothing in the run.
+/// A learner's statement about a run, which the program can check. Making a claim doesn't affect the run.
 package enum Claim: Hashable, Sendable {
-  /// How two events stand to each other.
+  /// The causal relationship between two events.
   case label(EventLabel)
-  /// In which order the clients' operations took effect.
+  /// The order in which the clients' operations took effect.
   case order(GivenOrder)
-  /// A line through the run, with one place for each node.
+  /// A cut through the run, given as one event per node.
   case snapshot(GlobalSnapshot)
-  /// Something in the learner's own words. The program only counts them.
+  /// Free-form text. It's never checked, but its words are counted.
   case note(String)
 
-  /// The words with which the claims begin.
+  /// The keywords that introduce a claim.
   package static let verbs = ["label", "order", "snapshot", "note"]
+
   package var verb: String {
     switch self {
     case .label: "label"
@@ -23,7 +24,7 @@ package enum Claim: Hashable, Sendable {
     }
   }
 
-  /// Parses a claim with its verb, such as `label n1 3 n2 5 before`.
+  /// Parses a claim, including its keyword, such as `label n1 3 n2 5 before`.
   package init(_ reader: inout TokenReader) throws(Diagnostic) {
     switch reader.take(anyOf: Self.verbs) {
     case "label": self = .label(try EventLabel(&reader))
@@ -37,17 +38,21 @@ package enum Claim: Hashable, Sendable {
     default: throw reader.unexpected("label, order, snapshot or note", among: Self.verbs)
     }
   }
+
+  /// The claim in the syntax that `init(_:)` parses.
   package var text: String {
     switch self {
     case .label(let label): "\(verb) \(label.text)"
     case .order(let order): "\(verb) \(order.text)"
     case .snapshot(let snapshot): "\(verb) \(snapshot.text)"
-    case .note(let words): "\(verb) \(quotedText(words))"
+    case .note(let text): "\(verb) \(quotedText(text))"
     }
   }
-  /// The table of conditions that has a row for each such claim.
+
+  /// The name of the table in which lesson conditions find claims of this kind.
   package var table: String { verb + "s" }
-  /// The events that it names.
+
+  /// The events that the claim refers to.
   package var events: [EventName] {
     switch self {
     case .label(let label): [label.first, label.second]
@@ -56,44 +61,44 @@ package enum Claim: Hashable, Sendable {
     }
   }
 
-  /// The claim with its verdict; nil while something that it names has not happened.
+  /// Checks the claim against `world`. Returns nil if it refers to something that hasn't happened yet.
   package func judged(in world: any World) -> JudgedClaim? {
     switch self {
     case .note: return JudgedClaim(self, isRight: true)
     case .label(let label):
-      return label.truth(in: world).map { JudgedClaim(self, isRight: $0 == label.order) }
+      guard let actualOrder = label.truth(in: world) else { return nil }
+      return JudgedClaim(self, isRight: actualOrder == label.order)
     case .order(let order):
       let flaw = OrderJudge(world).flaw(of: order)
       if case .unknown = flaw { return nil }
       return JudgedClaim(self, isRight: flaw == nil)
     case .snapshot(let snapshot):
-      return snapshot.content(in: world).map { content in
-        JudgedClaim(
-          self, isRight: content.isConsistent,
-          measured: [
-            .int(content.total), .int(content.held), .int(content.moving), .time(content.span),
-          ])
-      }
+      guard let content = snapshot.content(in: world) else { return nil }
+      let measurements: [Value] = [
+        .int(content.total), .int(content.held), .int(content.moving), .time(content.span),
+      ]
+      return JudgedClaim(self, isRight: content.isConsistent, measured: measurements)
     }
   }
 }
 
-/// A claim of the learner with its verdict.
+/// A learner's claim, together with the result of checking it.
 package struct JudgedClaim: Equatable, Sendable {
   package let claim: Claim
   package let isRight: Bool
-  /// What was measured in the run for the row of the claim.
+  /// Values measured in the run that become additional columns in `row`.
   private let measured: [Value]
+
   package init(_ claim: Claim, isRight: Bool, measured: [Value] = []) {
     self.claim = claim
     self.isRight = isRight
     self.measured = measured
   }
 
-  /// What the claim is about. Of several claims about one thing, the last one counts.
+  /// Identifies what the claim is about. A later claim with the same subject supersedes an earlier one.
   package var subject: String {
     switch claim {
-    // The two events ordered by names and numbers, so that equal pairs have equal texts.
+    // Sort the events so that a pair has the same subject in either order.
     case .label(let label):
       [label.first, label.second].sorted { ($0.node, $0.number) < ($1.node, $1.number) }.map(\.text)
         .joined(separator: " ")
@@ -102,14 +107,15 @@ package struct JudgedClaim: Equatable, Sendable {
     case .note: claim.verb
     }
   }
-  /// Its row in the table of such claims, in the order of the table's fields.
+
+  /// The claim's row in the table named `claim.tableName`, in column order.
   package var row: [Value] {
     switch claim {
     case .label(let label): [.bool(isRight), .text(label.order.rawValue), .text(subject)]
     case .order(.order): [.bool(isRight), .text("possible"), .text(subject)]
     case .order(.impossible): [.bool(isRight), .text("impossible"), .text(subject)]
     case .snapshot: [.bool(isRight)] + measured
-    case .note(let words): [.int(words.split(separator: " ").count)]
+    case .note(let text): [.int(text.split(separator: " ").count)]
     }
   }
 }

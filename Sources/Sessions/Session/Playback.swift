@@ -1,8 +1,10 @@
 import Engine
 
-/// Looks at the world after every event and command. An observer can keep state, as conditions do.
+/// A type that inspects the world after every event and command, for example to evaluate a lesson's goals. An
+/// observer's state is saved and restored with each snapshot.
 package protocol Observer: Sendable {
   mutating func observe(_ world: any World)
+
   /// Whether playback should pause at the event that was just observed.
   var wantsPause: Bool { get }
 }
@@ -11,12 +13,14 @@ extension Observer {
   package var wantsPause: Bool { false }
 }
 
-/// Plays the commands of a run in a world, one after the other, and calls an observer. A copy is a snapshot.
+/// Drives a world forward, applying a run's commands as they come due and notifying an observer. Since it's a
+/// value, a copy serves as a snapshot.
 package struct Playback: Sendable {
   package internal(set) var world: any World
   package var observer: (any Observer)?
-  /// The number of commands that were executed, from the scenario's script and from the user.
+  /// The index of the next command in the scenario's script.
   private(set) var scripted = 0
+  /// The index of the next command issued by the user.
   private(set) var played = 0
   private let script: [Timed<Command>]
 
@@ -31,25 +35,28 @@ package struct Playback: Sendable {
 
   package var position: Position { Position(world.now, events: world.eventsAtNow) }
 
-  /// The script's commands that playback hasn't reached.
+  /// The scripted commands that haven't been executed yet.
   package var remainingScript: [Timed<Command>] { Array(script[scripted...]) }
 
-  /// The position of a command that is given now. It counts events only if some belong to this instant.
+  /// The position to record for a command issued now. It includes an event count only if this instant has
+  /// events, whether executed or still pending.
   package var place: Position {
-    let isSettled = world.eventsAtNow == 0 && world.nextEventTime != world.now
-    return Position(world.now, events: isSettled ? nil : world.eventsAtNow)
+    let hasEventsNow = world.eventsAtNow != 0 || world.nextEventTime == world.now
+    return Position(world.now, events: hasEventsNow ? world.eventsAtNow : nil)
   }
 
-  /// Whether everything before `target` has happened. With another setting, an instant can have fewer events
-  /// than `target` counts. Then `target` comes after all of them.
+  /// Returns true if everything before `target` has happened.
+  ///
+  /// When a run is replayed with different settings, an instant may have fewer events than `target`
+  /// specifies. In that case, `target` is reached after the last of them.
   private func hasReached(_ target: Position) -> Bool {
     if world.now != target.instant { return world.now > target.instant }
     if let events = target.events, world.eventsAtNow >= events { return true }
     return world.nextEventTime.map { $0 > target.instant } ?? true
   }
 
-  /// Executes the commands that are due now. Those of the script come first, because the user has already
-  /// seen their effects when acting here.
+  /// Executes the commands that are due. Scripted commands go first, because the user had already seen their
+  /// effects before acting at the same position.
   package mutating func applyDue(_ commands: [Timed<Command>]) {
     while true {
       if scripted < script.count, hasReached(script[scripted].position) {
@@ -65,56 +72,55 @@ package struct Playback: Sendable {
     }
   }
 
-  /// Returns the instant of the next command, from the script or from the user.
+  /// Returns the time of the next command, whether scripted or issued by the user.
   private func nextCommandInstant(_ commands: [Timed<Command>]) -> Instant? {
-    let ours = played < commands.count ? commands[played].position.instant : nil
-    let theirs = scripted < script.count ? script[scripted].position.instant : nil
-    guard let ours, let theirs else { return ours ?? theirs }
-    return min(ours, theirs)
+    let userTime = played < commands.count ? commands[played].position.instant : nil
+    let scriptTime = scripted < script.count ? script[scripted].position.instant : nil
+    guard let userTime, let scriptTime else { return userTime ?? scriptTime }
+    return min(userTime, scriptTime)
   }
 
-  /// Executes a new command, and counts it as the next one of the user.
+  /// Executes a new user command. The caller must also add it to the `commands` passed to later calls.
   package mutating func submit(_ command: Command) throws(CommandError) {
     try world.apply(command, by: .learner)
     played += 1
     notifyObserver()
   }
 
-  /// Returns the time of the next event or command; nil if nothing is left to happen.
+  /// Returns the time of the next event or command, or nil if nothing is scheduled.
   func nextTime(_ commands: [Timed<Command>]) -> Instant? {
-    let command = nextCommandInstant(commands)
-    guard let event = world.nextEventTime else { return command }
-    return command.map { min($0, event) } ?? event
+    let commandTime = nextCommandInstant(commands)
+    guard let eventTime = world.nextEventTime else { return commandTime }
+    guard let commandTime else { return eventTime }
+    return min(commandTime, eventTime)
   }
 
-  /// Executes the next event if it comes before `limit`, and then the commands that are due. If a command
-  /// comes at an earlier instant, this step executes only the command.
+  /// Executes the next event, followed by any commands that become due. If a command is scheduled for an
+  /// earlier instant than the event, executes only the command.
   ///
-  /// Returns false if neither comes before `limit`. The time is then at `limit`. Without a limit it stays at
-  /// the last event or command.
+  /// - Returns: False if nothing is scheduled before `limit`, in which case time advances to `limit`. With no
+  ///   limit, time stays at the last event or command.
   package mutating func step(_ commands: [Timed<Command>], limit: Position?) -> Bool {
     applyDue(commands)
-    while !(limit.map(hasReached) ?? false) {
-      let command = nextCommandInstant(commands)
-      let horizon = limit?.instant ?? Instant(microseconds: .max)
-      if let event = world.nextEventTime, event <= horizon, command.map({ event <= $0 }) ?? true {
-        _ = world.step()
-        notifyObserver()
-        applyDue(commands)
-        return true
-      }
-      guard let command, command <= horizon else {
-        if let limit { world.run(until: limit.instant) }
-        return false
-      }
-      world.run(until: command)
+    if let limit, hasReached(limit) { return false }
+    let commandTime = nextCommandInstant(commands)
+    let horizon = limit?.instant ?? Instant(microseconds: .max)
+    if let eventTime = world.nextEventTime, eventTime <= horizon, eventTime <= (commandTime ?? horizon) {
+      _ = world.step()
+      notifyObserver()
       applyDue(commands)
       return true
     }
-    return false
+    guard let commandTime, commandTime <= horizon else {
+      if let limit { world.run(until: limit.instant) }
+      return false
+    }
+    world.run(until: commandTime)
+    applyDue(commands)
+    return true
   }
 
-  /// Plays up to `target`. Returns false if the world has executed `mostEvents` events before that.
+  /// Runs until `target`. Returns false if the world's total event count reaches `maxEvents` first.
   @discardableResult
   package mutating func run(
     _ commands: [Timed<Command>], to target: Position, mostEvents: Int = .max
@@ -128,37 +134,43 @@ package struct Playback: Sendable {
     return true
   }
 
-  /// Executes all events before the next command in one fast call, but none at the instant of a limit that
-  /// counts events. Returns false if there is an observer, or no such event.
+  /// Executes the events before the next command in one batch, which is faster than stepping. If `limit` has
+  /// an event count, the batch stops short of its instant.
+  ///
+  /// - Returns: False, without doing anything, if there's an observer or the batch would be empty.
   package mutating func runFreely(
     _ commands: [Timed<Command>], before limit: Position?, mostEvents: Int
   ) -> Bool {
-    guard observer == nil, let event = world.nextEventTime else { return false }
-    var end = limit?.instant.microseconds ?? .max
-    if limit?.events != nil { end -= 1 }
-    if let command = nextCommandInstant(commands) { end = min(end, command.microseconds - 1) }
-    guard event.microseconds <= end else { return false }
-    _ = world.run(until: Instant(microseconds: end), mostEvents: mostEvents)
+    guard observer == nil, let eventTime = world.nextEventTime else { return false }
+    var endMicroseconds = limit?.instant.microseconds ?? .max
+    if limit?.events != nil { endMicroseconds -= 1 }
+    if let commandTime = nextCommandInstant(commands) {
+      endMicroseconds = min(endMicroseconds, commandTime.microseconds - 1)
+    }
+    guard eventTime.microseconds <= endMicroseconds else { return false }
+    _ = world.run(until: Instant(microseconds: endMicroseconds), mostEvents: mostEvents)
     return true
   }
 
-  /// Plays a run from its start to its end, or until it has executed `mostEvents` events.
+  /// Replays a run from start to end, stopping early after `maxEvents` events.
   package init(playing run: Run, mostEvents: Int = .max, observer: (any Observer)? = nil) {
     self.init(run.scenario, observer: observer)
     self.run(run.commands, to: run.end, mostEvents: mostEvents)
   }
-  /// Plays a run from its start to its end, or until its messages multiply without end, or until nobody waits
-  /// for it.
-  package init(untilStormOrEndOf run: Run, while isAwaited: () -> Bool = { true }) {
+
+  /// Replays a run from start to end, stopping early on a message storm or when `shouldContinue` returns
+  /// false.
+  package init(untilStormOrEndOf run: Run, while shouldContinue: () -> Bool = { true }) {
     self.init(run.scenario)
-    var most = PlannedRun.mostEvents(of: run.scenario.roster, until: run.end.instant)
-    var count = 0
-    while isAwaited() {
-      count = min(most, count + PlannedRun.eventsBetweenLooks)
-      if self.run(run.commands, to: run.end, mostEvents: count) || world.stopReason != nil { return }
-      guard count == most else { continue }
+    var stormThreshold = PlannedRun.mostEvents(of: run.scenario.roster, until: run.end.instant)
+    var eventLimit = 0
+    while shouldContinue() {
+      eventLimit = min(stormThreshold, eventLimit + PlannedRun.eventsBetweenLooks)
+      if self.run(run.commands, to: run.end, mostEvents: eventLimit) || world.stopReason != nil { return }
+      guard eventLimit == stormThreshold else { continue }
       if world.isStorm { return }
-      most = .max
+      // The system is just busy, so stop checking for a storm.
+      stormThreshold = .max
     }
   }
 }

@@ -1,30 +1,30 @@
 import Engine
 
-/// An interactive run: a world, the commands so far, and the methods to move in time.
+/// An interactive run that supports commands, undo and seeking through time.
 ///
-/// It reads no clock and knows no terminal. Every action adds lines for the recording (`takeLines`).
+/// A session moves backward by restoring a snapshot and replaying from there. It does no I/O and never reads
+/// the wall clock. Each action queues lines for the recording, which the caller collects with `takeLines()`.
 package struct Session: Sendable {
   package private(set) var scenario: Scenario
   package private(set) var name: String
   /// The bookmarked runs, oldest first.
   package private(set) var bookmarks: [Run] = []
   package private(set) var branches = Branches()
-  /// The marks on the timeline, up to the live edge.
+  /// The timeline's markers, up to the latest moment.
   package private(set) var marks = Marks()
-  /// A counter that grows with every new run, command, undo and redo. While it is unchanged, the name of a
-  /// message and the index of a trace record refer to the same thing.
+  /// Incremented by every new run, command, undo and redo. Message names and trace indices are only stable
+  /// while this value stays the same.
   package private(set) var generation = 0
   var playback: Playback
   private(set) var snapshots: [Playback] = []
   private var lines: [String] = []
-  /// The number of events at the start of the scenario. The user cannot go back before them.
+  /// The number of events in the scenario's first instant. The user can't rewind past them.
   private var startCount = 0
 
-  /// The number of events between two snapshots. With or without an observer, they take about half a
-  /// millisecond to execute.
+  /// The number of events between snapshots, chosen so that replaying them takes about 0.5 ms.
   private var stride: Int { playback.observer == nil ? 8_192 : 500 }
 
-  /// Begins a run. All events of the scenario's first instant have then happened.
+  /// Starts a run and executes all the events of its first instant.
   package init(
     _ scenario: Scenario, name: String = "main", observer: (any Observer)? = nil
   ) {
@@ -34,7 +34,7 @@ package struct Session: Sendable {
     open(observer)
   }
 
-  /// Continues a run where it ended.
+  /// Resumes a run at the point where it ended.
   package init(resuming run: Run, bookmarks: [Run] = [], observer: (any Observer)? = nil) {
     self.init(run.scenario, name: run.name, observer: observer)
     self.bookmarks = bookmarks.map {
@@ -47,23 +47,27 @@ package struct Session: Sendable {
 
   package var world: any World { playback.world }
   package var observer: (any Observer)? { playback.observer }
+  /// The time at the playhead.
   package var now: Instant { playback.world.now }
-  /// The live edge: the time up to which the run has been played.
+  /// The latest moment, which is how far the run has been simulated.
   package var end: Instant { max(branches.end.instant, now) }
-  /// The world at the live edge, even if the playhead is further back.
+  /// The world at the latest moment, regardless of where the playhead is.
   package var worldAtEnd: any World { playbackAtEnd.world }
+
   private var playbackAtEnd: Playback {
-    var last = isAtEdge ? playback : snapshots.last ?? playback
-    last.observer = nil
-    last.run(branches.commands, to: branches.end)
-    return last
+    var copy = isAtEdge ? playback : (snapshots.last ?? playback)
+    copy.observer = nil
+    copy.run(branches.commands, to: branches.end)
+    return copy
   }
+
   package var isAtEdge: Bool { !playback.position.isPast(of: branches.end) }
+  /// The parser and printer for this run's commands.
   package var text: CommandText { CommandText(roster: scenario.roster, schema: playback.world.schema) }
 
-  // MARK: Beginning anew
+  // MARK: Starting a run
 
-  /// Begins another run, and keeps the bookmarks.
+  /// Starts a new run. Bookmarks are preserved.
   package mutating func begin(
     _ scenario: Scenario, name: String, observer: (any Observer)? = nil
   ) {
@@ -85,96 +89,106 @@ package struct Session: Sendable {
     noteProgress()
   }
 
-  /// Attaches another observer, and replays the run from its start so that the observer sees all of it.
+  /// Replaces the observer, or removes it if `observer` is nil. The run is replayed from the start so that a
+  /// new observer sees every event.
   package mutating func observe(with observer: (any Observer)?) {
     guard observer != nil else {
       playback.observer = nil
       for index in snapshots.indices { snapshots[index].observer = nil }
       return
     }
-    guard var first = snapshots.first else { return }
+    guard var firstSnapshot = snapshots.first else { return }
     let position = playback.position
-    let count = playback.world.eventCount
-    first.observer = observer
-    first.observer?.observe(first.world)
-    snapshots = [first]
-    playback = first
-    run(to: position, orEvent: count)
+    let eventCount = playback.world.eventCount
+    firstSnapshot.observer = observer
+    firstSnapshot.observer?.observe(firstSnapshot.world)
+    snapshots = [firstSnapshot]
+    playback = firstSnapshot
+    run(to: position, orEvent: eventCount)
     // Time may have passed since the last event.
     if now < position.instant { run(to: position) }
   }
 
-  /// Updates the observer with data that the world does not contain.
+  /// Lets the caller pass the observer data that isn't part of the world. Does nothing unless the observer is
+  /// of type `O`.
   package mutating func updateObserver<O: Observer>(_ update: (inout O, any World) -> Void) {
     guard var observer = playback.observer as? O else { return }
     update(&observer, playback.world)
     playback.observer = observer
   }
 
-  /// The time of the next event or command; nil if nothing is left to happen.
+  /// The time of the next event or command, or nil if nothing is scheduled.
   package var nextTime: Instant? { playback.nextTime(branches.commands) }
 
-  // MARK: Acting
+  // MARK: Commands, undo and redo
 
-  /// Executes a command at the playhead. In the past, this cuts off everything later, and `undo` restores it.
+  /// Executes a command at the playhead. If the playhead is in the past, this starts a new branch, and
+  /// `undo()` returns to the old one.
+  ///
+  /// - Throws: A `CommandError` if the world rejects the command, in which case the run is unchanged.
   package mutating func submit(_ command: Command) throws(CommandError) {
-    let place = playback.place
-    let before = playback.position
+    let commandPosition = playback.place
+    let playhead = playback.position
     try playback.submit(command)
     generation += 1
-    snapshots.removeAll { before.isPast(of: $0.position) }
-    if branches.wouldCut(at: place) { marks = Marks() }
-    branches.submit(command, at: place)
+    snapshots.removeAll { playhead.isPast(of: $0.position) }
+    if branches.wouldCut(at: commandPosition) { marks = Marks() }
+    branches.submit(command, at: commandPosition)
     playback.applyDue(branches.commands)
-    lines.append(line(.command(Timed(place, command))))
+    lines.append(line(.command(Timed(commandPosition, command))))
     noteProgress()
   }
 
-  /// Undoes the last action, and shows the world as it was before it. Returns false if there is none.
+  /// Undoes the last command and moves the playhead to just before it. Returns false if there's nothing to
+  /// undo.
   package mutating func undo() -> Bool {
-    guard let place = branches.undo() else { return false }
+    guard let position = branches.undo() else { return false }
     lines.append(line(.undo))
-    rebuild(to: place)
+    rebuild(to: position)
     return true
   }
 
+  /// Redoes the last undone command. Returns false if there's nothing to redo.
   package mutating func redo() -> Bool {
-    guard let place = branches.redo() else { return false }
+    guard let position = branches.redo() else { return false }
     lines.append(line(.redo))
-    rebuild(to: place)
+    rebuild(to: position)
     return true
   }
 
-  /// Switches to the previous or next branch by undos or redos. Returns false if there is none.
+  /// Switches to the previous or next branch by repeating undo or redo. Returns false if there's no such
+  /// branch.
   package mutating func switchBranch(toNext isNext: Bool) -> Bool {
-    let steps = isNext ? branches.redosToBranch : branches.undosToBranch
-    guard steps > 0 else { return false }
-    var place = playback.position
-    for _ in 0..<steps {
-      guard let action = isNext ? branches.redo() : branches.undo() else { break }
-      place = min(place, action)
+    let stepCount = isNext ? branches.redosToBranch : branches.undosToBranch
+    guard stepCount > 0 else { return false }
+    var earliestChange = playback.position
+    for _ in 0..<stepCount {
+      guard let position = isNext ? branches.redo() : branches.undo() else { break }
+      earliestChange = min(earliestChange, position)
       lines.append(line(isNext ? .redo : .undo))
     }
-    rebuild(to: place)
+    rebuild(to: earliestChange)
     return true
   }
-  /// The name of the present branch: the name of the run, and a number from the second branch on.
+
+  /// The name of the current branch, such as `main` for the first and `main/2` for the second.
   package var branchName: String { branchName(branches.number) }
+
   package func branchName(_ number: Int) -> String { number == 1 ? name : "\(name)/\(number)" }
 
-  /// Replays the run after its commands have changed from `place` on.
-  private mutating func rebuild(to place: Position) {
+  /// Replays the run after a change to its commands at or after `position`, then seeks to `position`.
+  private mutating func rebuild(to position: Position) {
     // A snapshot at exactly this position may already contain the old command.
-    let kept = snapshots.prefix { $0.position.isPast(of: place) }
-    replay(from: Array(kept.isEmpty ? snapshots.prefix(1) : kept))
-    seek(to: place)
+    let validSnapshots = snapshots.prefix { $0.position.isPast(of: position) }
+    replay(from: Array(validSnapshots.isEmpty ? snapshots.prefix(1) : validSnapshots))
+    seek(to: position)
   }
 
-  /// Replays the run from the last of these snapshots to the live edge, so that all marks are known.
-  private mutating func replay(from kept: [Playback]) {
+  /// Replays from the last of `validSnapshots` to the latest moment, and rebuilds the markers.
+  private mutating func replay(from validSnapshots: [Playback]) {
     generation += 1
-    snapshots = kept
-    if let last = kept.last { playback = last }
+    snapshots = validSnapshots
+    if let last = validSnapshots.last { playback = last }
     run(to: branches.end)
     marks = Marks()
     marks.read(playback.world)
@@ -182,85 +196,95 @@ package struct Session: Sendable {
 
   // MARK: Time
 
-  /// Executes the next event. Returns false if nothing is left to happen.
+  /// Executes the next event. Returns false if nothing is scheduled.
   package mutating func step() -> Bool {
-    let hasStepped = playback.step(branches.commands, limit: nil)
+    let didStep = playback.step(branches.commands, limit: nil)
     noteProgress()
-    return hasStepped
+    return didStep
   }
 
-  /// Goes back to just after the previous event, or to the last command after it. Returns false at the start.
+  /// Moves back to just after the previous event, or after the last command that followed that event. Returns
+  /// false if the playhead is already at the start.
   package mutating func stepBack() -> Bool {
-    let count = playback.world.eventCount
-    // Time that has passed since the last event is a step of its own.
-    let target = playback.world.eventsAtNow == 0 ? count : count - 1
-    guard target > startCount || now > .zero else { return false }
+    let eventCount = playback.world.eventCount
+    // If time has passed since the last event, returning to that event counts as a step.
+    let targetCount = playback.world.eventsAtNow == 0 ? eventCount : eventCount - 1
+    guard targetCount > startCount || now > .zero else { return false }
     let position = playback.position
-    goBack { $0.world.eventCount <= target && $0.position < position }
-    run(to: nil, orEvent: max(target, startCount))
+    goBack { $0.world.eventCount <= targetCount && $0.position < position }
+    run(to: nil, orEvent: max(targetCount, startCount))
     var next = playback
     while next.step(branches.commands, limit: nil), next.position < position { playback = next }
     return true
   }
 
-  /// Lets simulated time pass. Returns false if the observer asked for a pause.
+  /// Advances simulated time. Returns false if the observer requested a pause along the way.
   @discardableResult
   package mutating func advance(by duration: Duration) -> Bool {
-    let isUndisturbed = run(to: Position(now + duration), pausing: true)
+    let didFinish = run(to: Position(now + duration), pausing: true)
     noteProgress()
-    return isUndisturbed
+    return didFinish
   }
 
-  /// The result of `advance(to:mostEvents:)`.
-  package enum Advance: Hashable, Sendable { case reached, paused, underWay }
+  /// Why `advance(to:maxEvents:)` returned.
+  package enum Advance: Hashable, Sendable {
+    /// The playhead reached the target.
+    case reached
+    /// The observer requested a pause.
+    case paused
+    /// The event limit was hit first. Call again to continue.
+    case underWay
+  }
 
-  /// Lets time pass up to an instant, with at most `mostEvents` events.
+  /// Advances to `instant`, executing at most `maxEvents` additional events.
   package mutating func advance(to instant: Instant, mostEvents: Int) -> Advance {
-    let count = playback.world.eventCount
-    let limit = count + min(mostEvents, .max - count)
-    let isUndisturbed = run(to: Position(instant), orEvent: limit, pausing: true)
-    let isUnderWay = isUndisturbed && playback.world.eventCount >= limit
+    let eventCount = playback.world.eventCount
+    let limit = eventCount + min(mostEvents, .max - eventCount)
+    let isPaused = !run(to: Position(instant), orEvent: limit, pausing: true)
     noteProgress()
-    return !isUndisturbed ? .paused : isUnderWay ? .underWay : .reached
+    if isPaused { return .paused }
+    return playback.world.eventCount >= limit ? .underWay : .reached
   }
 
-  /// Shows the world at `instant`, or at the live edge if that is earlier.
+  /// Moves the playhead to `instant`, clamped to the latest moment.
   package mutating func seek(to instant: Instant) { seek(to: Position(min(instant, end))) }
 
-  private mutating func seek(to place: Position) {
-    let nearest = lastSnapshot { !place.isPast(of: $0.position) } ?? snapshots.first
-    // A seek with an observer never jumps forward, because the observer in a snapshot lacks later updates.
-    let count = playback.observer == nil ? playback.world.eventCount : .max
-    if let nearest, place.isPast(of: playback.position) || nearest.world.eventCount > count {
+  private mutating func seek(to target: Position) {
+    let nearest = lastSnapshot { !target.isPast(of: $0.position) } ?? snapshots.first
+    // Never skip ahead to a snapshot when there's an observer, since the snapshot's copy of the observer may
+    // have missed calls to `updateObserver`.
+    let skipAheadThreshold = playback.observer == nil ? playback.world.eventCount : .max
+    if let nearest, target.isPast(of: playback.position) || nearest.world.eventCount > skipAheadThreshold {
       playback = nearest
     }
-    run(to: place)
+    run(to: target)
   }
 
-  /// Goes to the last snapshot that fits, or else to the first one.
-  private mutating func goBack(while fits: (Playback) -> Bool) {
-    if let snapshot = lastSnapshot(where: fits) ?? snapshots.first { playback = snapshot }
+  /// Restores the last snapshot that satisfies `predicate`, or the first snapshot if none does.
+  private mutating func goBack(while predicate: (Playback) -> Bool) {
+    if let snapshot = lastSnapshot(where: predicate) ?? snapshots.first { playback = snapshot }
   }
 
-  /// Returns the last snapshot that fits, by binary search. All snapshots before one that fits must fit too.
-  private func lastSnapshot(where fits: (Playback) -> Bool) -> Playback? {
-    snapshots[..<snapshots.partitioningIndex { !fits($0) }].last
+  /// Finds the last snapshot that satisfies `predicate` by binary search. The matching snapshots must form a
+  /// prefix.
+  private func lastSnapshot(where predicate: (Playback) -> Bool) -> Playback? {
+    snapshots[..<snapshots.partitioningIndex { !predicate($0) }].last
   }
 
-  /// Plays up to a position, or until the run has `limit` events, and takes snapshots on the way. Returns
-  /// false if the observer asked for a pause.
+  /// Runs until `target`, or until the total event count reaches `limit`, taking snapshots along the way.
+  /// Returns false if it stopped because the observer requested a pause.
   @discardableResult
-  private mutating func run(to place: Position?, orEvent limit: Int = .max, pausing: Bool = false) -> Bool {
+  private mutating func run(to target: Position?, orEvent limit: Int = .max, pausing: Bool = false) -> Bool {
     let commands = branches.commands
     playback.applyDue(commands)
     while playback.world.eventCount < limit {
-      let next = (snapshots.last?.world.eventCount ?? 0) + stride
-      // After the last snapshot, the run must stop where the next one is due. Before it, it need not.
-      let most = playback.world.eventCount < next ? min(limit, next) : limit
-      if !playback.runFreely(commands, before: place, mostEvents: most) {
-        if !playback.step(commands, limit: place) { break }
+      let nextSnapshotCount = (snapshots.last?.world.eventCount ?? 0) + stride
+      // Stop early if another snapshot is due before the limit.
+      let batchLimit = playback.world.eventCount < nextSnapshotCount ? min(limit, nextSnapshotCount) : limit
+      if !playback.runFreely(commands, before: target, mostEvents: batchLimit) {
+        if !playback.step(commands, limit: target) { break }
       }
-      if playback.world.eventCount >= next {
+      if playback.world.eventCount >= nextSnapshotCount {
         snapshots.append(playback)
         thinSnapshots()
       }
@@ -269,17 +293,20 @@ package struct Session: Sendable {
     return true
   }
 
-  /// Removes every second snapshot while all together take too much memory. So older ones lie further apart.
+  /// Drops every other snapshot until they fit the memory budget. Over time, older snapshots end up farther
+  /// apart than recent ones.
   private mutating func thinSnapshots() {
     guard snapshots.count * playback.world.stateBytes > Self.mostSnapshotBytes else { return }
     while snapshots.count > 3,
       snapshots.reduce(0, { $0 + $1.world.stateBytes }) > Self.mostSnapshotBytes
     {
-      let last = snapshots.count - 1
-      // The first two are the start of the run. The next one is counted from the last.
-      snapshots = snapshots.indices.filter { $0 < 2 || (last - $0) % 2 == 0 }.map { snapshots[$0] }
+      let lastIndex = snapshots.count - 1
+      // Keep the first two, which hold the start of the run, and the last, which determines when the next one
+      // is due.
+      snapshots = snapshots.indices.filter { $0 < 2 || (lastIndex - $0) % 2 == 0 }.map { snapshots[$0] }
     }
   }
+
   private static let mostSnapshotBytes = 60_000_000
 
   private mutating func noteProgress() {
@@ -289,18 +316,19 @@ package struct Session: Sendable {
 
   // MARK: Runs
 
-  /// The whole run, up to the live edge.
+  /// The entire run, up to the latest moment.
   package var run: Run { Run(name: name, scenario: scenario, branches: branches) }
 
-  /// Returns the run up to the playhead, as a bookmark with this name keeps it.
+  /// Returns a renamed copy of the run that ends at the playhead and has no undo history.
   package func kept(as name: String) -> Run { run.kept(until: playback.position, as: name) }
 
-  /// Bookmarks the run up to the playhead. An earlier bookmark with the same name is replaced.
+  /// Bookmarks the run up to the playhead, replacing any bookmark with the same name.
   package mutating func bookmark(_ name: String) {
     keep(kept(as: name))
     lines.append(line(.bookmark(name, at: playback.position)))
   }
 
+  /// Adds `run` to the bookmarks without writing to the recording.
   package mutating func keep(_ run: Run) {
     bookmarks.removeAll { $0.name == run.name }
     bookmarks.append(run)
@@ -308,7 +336,7 @@ package struct Session: Sendable {
 
   package func bookmark(named name: String) -> Run? { bookmarks.last { $0.name == name } }
 
-  /// Returns a run with the same seed, scenario and commands, but with one setting changed from the start.
+  /// Returns a copy of `run` with `command` applied at the start, typically to change one setting.
   package static func replay(_ run: Run, as name: String, with command: Command) -> Run {
     let scenario = run.scenario.beginning(with: command)
     let commands = run.commands.without(settingOf: command)
@@ -316,7 +344,7 @@ package struct Session: Sendable {
     return Run(name: name, scenario: scenario, branches: Branches(commands: commands, end: run.end))
   }
 
-  /// Makes another run the present one, and shows it at its end.
+  /// Replaces the current run with `run` and moves the playhead to its end.
   package mutating func open(_ run: Run, observer: (any Observer)? = nil) {
     begin(run.scenario, name: run.name, observer: observer)
     let text = self.text
@@ -328,18 +356,21 @@ package struct Session: Sendable {
 
   // MARK: Recording
 
-  /// Returns the lines that the recording does not have yet. The next call returns only newer ones.
+  /// Removes and returns the lines that are waiting to be appended to the recording.
   package mutating func takeLines() -> [String] {
     defer { lines = [] }
     return lines
   }
-  /// Adds a line to the recording that says how far the run was played.
+
+  /// Records how far the run has been simulated.
   package mutating func noteReached() { lines.append(line(.reached(branches.end))) }
-  /// Adds a line to the recording that ends the run, with the digest of its world.
+
+  /// Records the end of the run, along with the digest of its final state.
   package mutating func finish() {
-    let last = playbackAtEnd
-    lines.append(line(.end(last.position, digest: RunDigest(of: last.world))))
+    let finalPlayback = playbackAtEnd
+    lines.append(line(.end(finalPlayback.position, digest: RunDigest(of: finalPlayback.world))))
   }
+
   package mutating func note(lesson step: LessonStep) { lines.append(line(.lesson(step))) }
   package mutating func note(_ claim: Claim) { lines.append(line(.claim(claim))) }
   package mutating func note(fog node: NodeID?) { lines.append(line(.fog(node.map(text.print)))) }

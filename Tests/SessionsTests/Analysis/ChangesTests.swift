@@ -5,11 +5,16 @@ import Systems
 import Testing
 import Wording
 
-/// What last changed a thing, against looking at everything after every event.
+/// Checks `Session.lastChange` against a brute-force oracle.
 @Suite struct ChangesTests {
-  /// Keeps for everything that can be asked when it was last another.
+  /// Reads every observable value after every event, and records when each one last changed.
   struct Everything: Observer {
-    struct Seen: Hashable { var instant: Instant, count: Int, text: String }
+    struct Seen: Hashable {
+      var instant: Instant
+      var count: Int
+      var text: String
+    }
+
     var seen: [ObservedValue: Seen] = [:]
     var texts: [ObservedValue: String] = [:]
 
@@ -17,7 +22,7 @@ import Wording
     private let names = ["epoch", "log epoch", "voted for", "log", "torn"]
 
     mutating func observe(_ world: any World) {
-      // A clog ends by itself, which is no event.
+      // A clog expires without an event, so only count link changes that come from a command.
       let hasCommand = (count..<world.traceCount).contains { world.traceKind($0) == .command }
       for id in world.roster.ids {
         let node = world.node(id)
@@ -43,13 +48,14 @@ import Wording
       }
       count = world.traceCount
     }
+
     private mutating func note(
-      _ what: ObservedValue, _ text: String, _ world: any World, quietly: Bool = false
+      _ value: ObservedValue, _ text: String, _ world: any World, quietly: Bool = false
     ) {
-      if let old = texts[what], old != text, !quietly {
-        seen[what] = Seen(instant: world.now, count: world.traceCount, text: text)
+      if let old = texts[value], old != text, !quietly {
+        seen[value] = Seen(instant: world.now, count: world.traceCount, text: text)
       }
-      texts[what] = text
+      texts[value] = text
     }
   }
 
@@ -69,30 +75,30 @@ import Wording
 
   @Test(
     .long, arguments: ["heartbeat-failover", "replicated-kv", "ping-stream"], isSweep ? [UInt64(1), 4] : [1])
-  func theLastChangeIsTheOneThatLookingAtEveryEventFinds(_ system: String, _ seed: UInt64) throws {
+  func `lastChange agrees with a brute-force search`(_ system: String, _ seed: UInt64) throws {
     var session = try Self.session(system, seed: seed)
-    var compared = 0
+    var comparisonCount = 0
     for second in [isSweep ? Int64(40) : 20, 11, 3, 0] {
       session.seek(to: Instant(microseconds: second * 1_000_000 + 137))
-      let before = session.world.digest
-      var oracle = Playback(session.run.scenario, observer: Everything())
-      oracle.run(session.run.branches.commands, to: Position(session.now))
-      #expect(oracle.world.digest == before)
-      let everything = try #require(oracle.observer as? Everything)
-      for what in everything.texts.keys {
-        let found = session.lastChange(of: what)
-        let wanted = everything.seen[what]
+      let digest = session.world.digest
+      var playback = Playback(session.run.scenario, observer: Everything())
+      playback.run(session.run.branches.commands, to: Position(session.now))
+      #expect(playback.world.digest == digest)
+      let oracle = try #require(playback.observer as? Everything)
+      for value in oracle.texts.keys {
+        let actual = session.lastChange(of: value)
+        let expected = oracle.seen[value]
         #expect(
-          found?.instant == wanted?.instant && found?.records.upperBound == wanted?.count,
-          "\(what) at \(second) s of netsplit run \(system) --seed \(seed) --faults \(seed) --until 40s")
-        compared += 1
+          actual?.instant == expected?.instant && actual?.records.upperBound == expected?.count,
+          "\(value) at \(second) s of netsplit run \(system) --seed \(seed) --faults \(seed) --until 40s")
+        comparisonCount += 1
       }
-      #expect(session.world.digest == before, "asking moves nothing")
+      #expect(session.world.digest == digest, "searching doesn't move the playhead")
     }
-    #expect(compared > 60)
+    #expect(comparisonCount > 60)
   }
 
-  @Test func aFieldThatChangedAndChangedBackHasChanged() throws {
+  @Test func `a value that returns to its original state still has a last change`() throws {
     var session = Session(
       Scenario(
         system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1,
@@ -109,12 +115,12 @@ import Wording
     #expect(session.world.traceLine(record).text == "thaw n1")
     session.seek(toRecord: record)
     #expect(session.now == change.instant && session.world.condition(of: NodeID(0)) == .up)
-    let isBack = session.stepBack()
-    #expect(isBack)
+    let didStepBack = session.stepBack()
+    #expect(didStepBack)
     #expect(session.world.condition(of: NodeID(0)) == .frozen)
   }
 
-  @Test func nothingThatNeverChangedHasALastChange() throws {
+  @Test func `a value that never changed has no last change`() throws {
     var session = Session(
       Scenario(
         system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,

@@ -7,7 +7,7 @@ import Wording
 @testable import Sessions
 
 @Suite struct ComparisonTests {
-  /// A run under the random faults of a seed, its settings first.
+  /// Builds a run with the given settings and the seed's random faults.
   private func run(
     _ system: String, _ settings: [String], seed: UInt64, name: String, seconds: Int64 = 12
   ) throws -> Run {
@@ -16,14 +16,14 @@ import Wording
     let text = CommandText(roster: chaos.roster, schema: entry.schema)
     let until = Position(Instant(microseconds: seconds * 1_000_000))
     let faults = chaos.play(try chaos.plan(seed), seed: seed).commands.filter { $0.position < until }
-    let start = try settings.map { Timed(Position.start, try text.parse($0)) }
+    let initialCommands = try settings.map { Timed(Position.start, try text.parse($0)) }
     let scenario = Scenario(
       system: try Catalog.netsplit.entry(named: system), seed: seed, roster: chaos.roster,
-      script: start + faults)
+      script: initialCommands + faults)
     return Run(name: name, scenario: scenario, branches: Branches(end: until))
   }
 
-  /// All that is compared of a run, as text: the fields of the nodes now, and what happened since a record.
+  /// Describes everything a comparison looks at: the nodes' current state, and the trace from `record` on.
   private func picture(_ world: any World, since record: Int) -> [String] {
     let nodes = world.nodes.map { node in
       "\(node.name) \(node.condition) "
@@ -35,21 +35,25 @@ import Wording
     return nodes + lines
   }
 
-  /// Looks at every instant at which anything happens in either run.
+  /// Finds the first difference by comparing both runs at every instant where either has an event.
   private func bruteForce(_ left: Run, _ right: Run) throws -> Instant? {
     var times: Set<Instant> = []
     for run in [left, right] {
       let world = Playback(playing: run).world
       times.formUnion((0..<world.traceCount).map { world.traceEvent($0).time })
     }
-    var a = Playback(left.scenario)
-    var b = Playback(right.scenario)
-    var seen = (0, 0)
+    var leftPlayback = Playback(left.scenario)
+    var rightPlayback = Playback(right.scenario)
+    var traceCounts = (left: 0, right: 0)
     for time in times.sorted() {
-      a.run(left.commands, to: Position(time))
-      b.run(right.commands, to: Position(time))
-      if picture(a.world, since: seen.0) != picture(b.world, since: seen.1) { return time }
-      seen = (a.world.traceCount, b.world.traceCount)
+      leftPlayback.run(left.commands, to: Position(time))
+      rightPlayback.run(right.commands, to: Position(time))
+      if picture(leftPlayback.world, since: traceCounts.left)
+        != picture(rightPlayback.world, since: traceCounts.right)
+      {
+        return time
+      }
+      traceCounts = (leftPlayback.world.traceCount, rightPlayback.world.traceCount)
     }
     return nil
   }
@@ -61,21 +65,22 @@ import Wording
       ("replicated-kv", "set ack majority", "set ack at_once"),
       ("heartbeat-failover", "set rule majority", "set rule majority"),
     ])
-  func `the first difference is that of looking at every instant`(
-    _ system: String, _ one: String, _ other: String
+  func `the first difference agrees with a brute-force search`(
+    _ system: String, _ leftSetting: String, _ rightSetting: String
   ) throws {
-    var found = 0
+    var divergenceCount = 0
     for seed in UInt64(1)...6 {
-      let left = try run(system, [one], seed: seed, name: "a")
-      let right = try run(system, [other], seed: seed, name: "b")
+      let left = try run(system, [leftSetting], seed: seed, name: "a")
+      let right = try run(system, [rightSetting], seed: seed, name: "b")
       let first = Comparison(left, right).first?.instant
-      #expect(first == (try bruteForce(left, right)), "\(system), seed \(seed): \(one) against \(other)")
-      if first != nil { found += 1 }
+      #expect(
+        first == (try bruteForce(left, right)), "\(system), seed \(seed): \(leftSetting) vs. \(rightSetting)")
+      if first != nil { divergenceCount += 1 }
     }
-    #expect(one == other ? found == 0 : found > 0)
+    #expect(leftSetting == rightSetting ? divergenceCount == 0 : divergenceCount > 0)
   }
 
-  @Test func `a command that one run has not is where they part, and its own`() throws {
+  @Test func `runs diverge at a command that only one of them has`() throws {
     var left = try run("heartbeat-failover", [], seed: 3, name: "a")
     let right = left
     left.scenario.script.append(
@@ -86,24 +91,24 @@ import Wording
     #expect(comparison.ownCommands.right.isEmpty)
   }
 
-  @Test(.long) func `one playhead moves through both, event by event and back`() throws {
+  @Test(.long) func `the shared playhead steps forward and backward through both runs`() throws {
     let left = try run("heartbeat-failover", ["set rule alone"], seed: 2, name: "a", seconds: 3)
     let right = try run("heartbeat-failover", ["set rule majority"], seed: 2, name: "b", seconds: 2)
     var comparison = Comparison(left, right)
-    #expect(comparison.end == Instant(microseconds: 2_000_000), "as far as both were played")
-    var places: [Instant] = []
+    #expect(comparison.end == Instant(microseconds: 2_000_000), "the comparison ends with the shorter run")
+    var times: [Instant] = []
     while comparison.step() {
-      places.append(comparison.now)
+      times.append(comparison.now)
       #expect(comparison.left.now == comparison.now && comparison.right.now == comparison.now)
     }
-    #expect(places.count > 20 && places == Array(Set(places)).sorted())
-    for place in places.dropLast().reversed() {
+    #expect(times.count > 20 && times == Array(Set(times)).sorted())
+    for time in times.dropLast().reversed() {
       #expect(comparison.stepBack() == true)
-      #expect(comparison.now == place)
+      #expect(comparison.now == time)
     }
   }
 
-  @Test func `before the first difference nothing differs, from it on something has`() throws {
+  @Test func `the runs are identical until their first difference`() throws {
     for seed in UInt64(1)...4 {
       let left = try run("heartbeat-failover", ["set rule alone"], seed: seed, name: "a")
       let right = try run("heartbeat-failover", ["set rule majority"], seed: seed, name: "b")
@@ -125,32 +130,33 @@ import Wording
         roster: Roster(nodes: ["n1", "n2"])))
   }
 
-  @Test func `neighbouring branches are shown whole, and lead back`() throws {
+  @Test func `switching branches restores each one in full`() throws {
     var session = try session()
     session.advance(by: .seconds(2))
     try session.submit(.fault(.crash(NodeID(0), .plain)))
     session.advance(by: .seconds(1))
-    let first = session.branches.commands
-    let end = session.end
+    let firstCommands = session.branches.commands
+    let firstEnd = session.end
     session.seek(to: Instant(microseconds: 1_000_000))
     try session.submit(.fault(.crash(NodeID(1), .plain)))
     session.advance(by: .milliseconds(500))
     try session.submit(.fault(.restart(NodeID(1))))
     session.advance(by: .seconds(4))
-    let second = session.branches.commands
-    let later = session.end
+    let secondCommands = session.branches.commands
+    let secondEnd = session.end
     #expect(session.branches.number == 2 && session.branches.count == 2 && session.branchName == "main/2")
     #expect(session.branches.fork?.instant == Instant(microseconds: 1_000_000))
     #expect(session.switchBranch(toNext: false) == true)
-    #expect(session.branches.commands == first && session.end == end && session.branchName == "main")
+    #expect(
+      session.branches.commands == firstCommands && session.end == firstEnd && session.branchName == "main")
     #expect(session.now == Instant(microseconds: 1_000_000) && session.branches.count == 2)
     #expect(session.switchBranch(toNext: false) == false)
     #expect(session.switchBranch(toNext: true) == true)
-    #expect(session.branches.commands == second && session.end == later)
+    #expect(session.branches.commands == secondCommands && session.end == secondEnd)
     #expect(session.switchBranch(toNext: true) == false)
   }
 
-  @Test func `acting at the live edge begins no branch`() throws {
+  @Test func `a command at the latest moment doesn't start a new branch`() throws {
     var session = try session()
     session.advance(by: .seconds(1))
     try session.submit(.fault(.crash(NodeID(0), .plain)))

@@ -6,7 +6,7 @@ import Sessions
 import Systems
 import Testing
 
-/// The engine's own histories, under random faults, before the checkers.
+/// Runs the linearizability checkers on histories that the engine produces under random faults.
 @Suite struct LinearizableRunsTests {
   private func chaos(_ system: String, _ settings: [(String, Value)], kinds: [FaultKind]? = nil) throws
     -> Chaos
@@ -16,7 +16,7 @@ import Testing
       settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds, demandsOrder: true)
   }
 
-  /// How many of the first seeds break the order, and that nothing else is unknown.
+  /// Counts the seeds whose runs aren't linearizable, and expects every check to be conclusive.
   private func brokenOrders(_ chaos: Chaos, seeds: Range<UInt64>) throws -> Int {
     try seeds.count { seed in
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
@@ -26,7 +26,7 @@ import Testing
     }
   }
 
-  @Test func aRunWhoseOrderIsNotKnownDoesNotCountAsOneThatKeptItsPromises() throws {
+  @Test func `an inconclusive linearizability check doesn't count as a pass`() throws {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "heartbeat-failover"),
       settings: [.set(parameter: "rule", to: .text("majority"))], demandsOrder: true)
@@ -35,34 +35,37 @@ import Testing
     #expect(error?.description.hasPrefix("couldn't determine whether the run is linearizable") == true)
   }
 
-  @Test(.long) func aMajorityOfHeirsGivesAnOrderUnderEveryFaultThatItSurvives() throws {
+  @Test(.long) func `majority failover is linearizable under every fault it claims to survive`() throws {
     #expect(try brokenOrders(chaos("heartbeat-failover", [("rule", .text("majority"))]), seeds: 0..<20) == 0)
   }
-  @Test(.long) func anHeirOnItsOwnOpinionBreaksTheOrder() throws {
+
+  @Test(.long) func `unilateral failover violates linearizability`() throws {
     #expect(try brokenOrders(chaos("heartbeat-failover", [("rule", .text("alone"))]), seeds: 0..<20) > 0)
   }
-  @Test(.long) func copiesThatAnswerReadsThemselvesBreakTheOrder() throws {
+
+  @Test(.long) func `serving reads from any replica violates linearizability`() throws {
     #expect(try brokenOrders(chaos("replicated-kv", []), seeds: 0..<30) > 0)
   }
 
-  /// If a write were carried out twice, the second time could overwrite what others wrote in between.
+  /// If a write were applied twice, the second attempt could overwrite another client's write.
   @Test(.long)
-  func `a write that is asked for again is carried out once, and the leader's reads are in order`()
+  func `leader reads are linearizable because retried writes apply only once`()
     throws
   {
     let chaos = try chaos("replicated-kv", [("reads", .text("leader"))])
     #expect(try brokenOrders(chaos, seeds: 0..<30) == 0)
   }
-  /// Without what makes a client ask again or a message come twice, there is nothing to break the order.
-  @Test func theLeadersAnswersHaveAnOrderWhereNothingIsCarriedOutTwice() throws {
+
+  /// These faults cause no retries or duplicate messages, so deduplication isn't involved.
+  @Test func `leader reads are linearizable under reordering and clock faults`() throws {
     let chaos = try chaos("replicated-kv", [("reads", .text("leader"))], kinds: [.reorder, .clock])
     #expect(try brokenOrders(chaos, seeds: 0..<20) == 0)
   }
 
   @Test(.long, arguments: ["heartbeat-failover", "replicated-kv"])
-  func whatIsFollowedFromEventToEventIsWhatASearchFindsInTheEnd(system: String) throws {
+  func `the online checker agrees with the offline search`(system: String) throws {
     let chaos = try chaos(system, [])
-    var broken = 0
+    var violationCount = 0
     for seed in UInt64(0)..<8 {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       var keys: [String] = []
@@ -71,38 +74,39 @@ import Testing
       }
       for key in keys {
         let operations = world.history
-        var watch = OnlineChecker(key: key, of: world)
-        // As they were when each of them began and ended.
-        for length in Set(operations.flatMap { [$0.begun + 1, ($0.ended ?? $0.begun) + 1] }).sorted() {
-          watch.follow(operations.filter { $0.begun < length }.map { $0.asItWas(at: length) })
+        var checker = OnlineChecker(key: key, of: world)
+        // Feed the checker the history as it stood after each invocation and response.
+        for traceCount in Set(operations.flatMap { [$0.begun + 1, ($0.ended ?? $0.begun) + 1] }).sorted() {
+          checker.follow(operations.filter { $0.begun < traceCount }.map { $0.asItWas(at: traceCount) })
         }
-        watch.follow(operations)
+        checker.follow(operations)
         let (_, report) = Linearizability.check(operations, of: world, key: key)
-        if report.verdict == .notOk { broken += 1 }
+        if report.verdict == .notOk { violationCount += 1 }
         #expect(
-          watch.verdict == report.verdict,
+          checker.verdict == report.verdict,
           "key \(key); reproduce: netsplit run \(system) --seed \(seed) --faults \(seed) --linearizable")
       }
     }
-    #expect(broken > 0)
+    #expect(violationCount > 0)
   }
 
-  @Test func whatARunWritesAsEDNIsReadBackAndJudgedTheSame() throws {
+  @Test func `a history gets the same verdict after a round trip through EDN`() throws {
     let chaos = try chaos("replicated-kv", [])
     for seed in UInt64(0)..<10 {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let lines = HistoryText.lines(of: History(of: world))
-      let read = try HistoryText.read(lines.joined(separator: "\n") + "\n")
-      let report = try Linearizability.check(read, model: .register)
+      let parsedHistory = try HistoryText.read(lines.joined(separator: "\n") + "\n")
+      let report = try Linearizability.check(parsedHistory, model: .register)
       #expect(report.verdict == Linearizability.check(world.history, of: world).1.verdict, "seed \(seed)")
     }
   }
 }
 
 extension Engine.Operation {
-  /// The operation before that place of the trace.
-  fileprivate func asItWas(at length: Int) -> Engine.Operation {
-    guard ended.map({ $0 >= length }) ?? (status != .pending) else { return self }
+  /// Returns the operation as it stood when the trace had `traceCount` records.
+  fileprivate func asItWas(at traceCount: Int) -> Engine.Operation {
+    let endsLater = if let endIndex = ended { endIndex >= traceCount } else { status != .pending }
+    guard endsLater else { return self }
     return Engine.Operation(
       number: number, client: client, words: words, kind: kind, effect: effect, key: key, input: input,
       invoked: invoked, node: node, begun: begun)

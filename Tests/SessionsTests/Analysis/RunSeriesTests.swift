@@ -13,21 +13,24 @@ import Wording
     return entry.make(
       Setup(seed: seed, roster: Roster(nodes: description.nodes, clients: description.clients)))
   }
-  /// A run with operations, a crash and a partition, drawn from the seed.
+
+  /// Simulates a run with operations, crashes and a partition. The seed determines their timing.
   static func run(_ name: String, seed: UInt64, seeing: (any World) -> Void = { _ in }) throws -> any World {
     var world = try world(name, seed: seed)
     let text = CommandText(roster: world.roster, schema: world.schema)
     let clients = world.roster.clients.map(\.name)
-    let a = try #require(clients.first)
-    let b = try #require(clients.last)
+    let firstClient = try #require(clients.first)
+    let lastClient = try #require(clients.last)
     let lines = [
-      "op \(a) write cart book", "op \(b) read cart", "partition n1 | n2 n3", "op \(a) write cart pen",
-      "op \(b) write cart lamp", "crash n2", "op \(b) read cart", "heal", "restart n2", "op \(a) read cart",
-      "crash n3 wipe", "op \(b) write cart cup", "restart n3",
+      "op \(firstClient) write cart book", "op \(lastClient) read cart", "partition n1 | n2 n3",
+      "op \(firstClient) write cart pen",
+      "op \(lastClient) write cart lamp", "crash n2", "op \(lastClient) read cart", "heal", "restart n2",
+      "op \(firstClient) read cart",
+      "crash n3 wipe", "op \(lastClient) write cart cup", "restart n3",
     ]
     for (index, line) in lines.enumerated() {
-      let wait = Int64((seed &* 2_654_435_761 &+ UInt64(index) &* 40_503) % 900) * 1000
-      world.run(until: world.now + .microseconds(wait))
+      let delay = Int64((seed &* 2_654_435_761 &+ UInt64(index) &* 40_503) % 900) * 1000
+      world.run(until: world.now + .microseconds(delay))
       world.replay(try text.parse(line), by: .learner)
       seeing(world)
     }
@@ -35,7 +38,7 @@ import Wording
     return world
   }
 
-  /// What a bucket holds, by its definition: from the whole trace and history at once.
+  /// Computes a bucket directly from the full trace and history.
   static func bucket(_ world: any World, from start: Int64, to end: Int64) -> RunSeries.Bucket {
     var bucket = RunSeries.Bucket(events: Array(repeating: 0, count: world.roster.count))
     var inFlight = 0
@@ -44,14 +47,14 @@ import Wording
       let event = world.traceEvent(index)
       guard event.time.microseconds < end else { break }
       if let name = event.message, name.original == name { inFlight += event.kind == .send ? 1 : -1 }
-      let waiting = operations.count { operation in
-        let isOver = operation.status != .pending && operation.ended.map { $0 <= index } ?? true
-        return operation.begun <= index && !isOver
+      let pendingCount = operations.count { operation in
+        let isComplete = operation.status != .pending && (operation.ended ?? index) <= index
+        return operation.begun <= index && !isComplete
       }
-      // What was so before the bucket begins is so at its start.
+      // A bucket starts with the counts that were current at its beginning.
       let isBefore = event.time.microseconds < start
       bucket.inFlight = isBefore ? inFlight : max(bucket.inFlight, inFlight)
-      bucket.waiting = isBefore ? waiting : max(bucket.waiting, waiting)
+      bucket.waiting = isBefore ? pendingCount : max(bucket.waiting, pendingCount)
       if event.time.microseconds >= start, event.isCounted, let node = event.node {
         bucket.events[node.index] += 1
       }
@@ -69,21 +72,23 @@ import Wording
   }
 
   @Test(.long, arguments: ["replicated-kv", "heartbeat-failover"], [1, 2, 3, 4, 5, 6])
-  func `every bucket is what the trace and the history say`(_ name: String, _ seed: UInt64) throws {
-    var followed = RunSeries()
-    let world = try Self.run(name, seed: seed) { followed.follow($0, generation: 1) }
-    followed.follow(world, generation: 1)
-    var whole = RunSeries()
-    while !whole.isComplete(world, generation: 1) { whole.follow(world, generation: 1, mostEvents: 7) }
-    #expect(followed.buckets == whole.buckets, "\(name), seed \(seed)")
-    #expect(followed.buckets.contains { $0.answered > 0 })
-    for (index, bucket) in followed.buckets.enumerated() {
-      let start = Int64(index) * followed.width
-      var expected = Self.bucket(world, from: start, to: start + followed.width)
+  func `every bucket matches the trace and the history`(_ name: String, _ seed: UInt64) throws {
+    var liveSeries = RunSeries()
+    let world = try Self.run(name, seed: seed) { liveSeries.follow($0, generation: 1) }
+    liveSeries.follow(world, generation: 1)
+    var batchSeries = RunSeries()
+    while !batchSeries.isComplete(world, generation: 1) {
+      batchSeries.follow(world, generation: 1, mostEvents: 7)
+    }
+    #expect(liveSeries.buckets == batchSeries.buckets, "\(name), seed \(seed)")
+    #expect(liveSeries.buckets.contains { $0.answered > 0 })
+    for (index, bucket) in liveSeries.buckets.enumerated() {
+      let start = Int64(index) * liveSeries.width
+      var expected = Self.bucket(world, from: start, to: start + liveSeries.width)
       expected.latencies.sort()
-      var found = bucket
-      found.latencies.sort()
-      #expect(found == expected, "\(name), seed \(seed), bucket \(index)")
+      var actual = bucket
+      actual.latencies.sort()
+      #expect(actual == expected, "\(name), seed \(seed), bucket \(index)")
       for percent in [50, 99] {
         let quantile = expected.latencies.first { value in
           expected.latencies.filter { $0 <= value }.count * 100 >= percent * expected.latencies.count
@@ -93,33 +98,33 @@ import Wording
     }
   }
 
-  @Test func `an earlier time and another run show nothing of the old future`() throws {
+  @Test func `rewinding or switching runs discards the old data`() throws {
     var series = RunSeries()
-    var early: (any World)?
-    let late = try Self.run("replicated-kv", seed: 3) {
-      if early == nil, $0.operationCount > 2 { early = $0 }
+    var snapshot: (any World)?
+    let laterWorld = try Self.run("replicated-kv", seed: 3) {
+      if snapshot == nil, $0.operationCount > 2 { snapshot = $0 }
     }
-    let before = try #require(early)
-    series.follow(late, generation: 1)
-    series.follow(before, generation: 1)
-    var fresh = RunSeries()
-    fresh.follow(before, generation: 1)
-    #expect(series.buckets == fresh.buckets && series.buckets.count < 200)
-    let other = try Self.run("replicated-kv", seed: 4)
-    series.follow(other, generation: 2)
-    var own = RunSeries()
-    own.follow(other, generation: 2)
-    #expect(series.buckets == own.buckets)
+    let earlierWorld = try #require(snapshot)
+    series.follow(laterWorld, generation: 1)
+    series.follow(earlierWorld, generation: 1)
+    var freshSeries = RunSeries()
+    freshSeries.follow(earlierWorld, generation: 1)
+    #expect(series.buckets == freshSeries.buckets && series.buckets.count < 200)
+    let otherWorld = try Self.run("replicated-kv", seed: 4)
+    series.follow(otherWorld, generation: 2)
+    var otherSeries = RunSeries()
+    otherSeries.follow(otherWorld, generation: 2)
+    #expect(series.buckets == otherSeries.buckets)
   }
 
-  @Test func `a long run is kept in as many buckets as a short one and loses nothing`() throws {
+  @Test func `a long run stays within the bucket limit without losing events`() throws {
     var world = try Self.run("heartbeat-failover", seed: 2)
     world.run(until: Instant.zero + .seconds(120))
     var series = RunSeries()
     series.follow(world, generation: 1)
     #expect(series.buckets.count <= RunSeries.mostBuckets && series.width > RunSeries.leastWidth)
-    let counted = (0..<world.traceCount).filter { world.traceEvent($0).isCounted }.count
-    #expect(series.buckets.flatMap(\.events).reduce(0, +) == counted)
-    #expect(series.merged(by: 5).flatMap(\.events).reduce(0, +) == counted)
+    let eventCount = (0..<world.traceCount).filter { world.traceEvent($0).isCounted }.count
+    #expect(series.buckets.flatMap(\.events).reduce(0, +) == eventCount)
+    #expect(series.merged(by: 5).flatMap(\.events).reduce(0, +) == eventCount)
   }
 }

@@ -5,7 +5,7 @@ import Wording
 
 @testable import Sessions
 
-/// The sentences of broken promises, from scripts that break them.
+/// Checks the messages for violations, using scripts that cause them.
 @Suite struct BreachTests {
   private func verdict(
     _ system: String, _ lines: String, until end: String, progress: Bool = false
@@ -17,6 +17,7 @@ import Wording
     let run = try Run(name: "test", scenario: reader.finish(), branches: branches)
     return RunVerdict(of: Playback(playing: run).world, demandsProgress: progress)
   }
+
   private func sentences(
     _ system: String, _ lines: String, until end: String, progress: Bool = false
   ) throws -> [String] {
@@ -25,16 +26,16 @@ import Wording
     return verdict.violations.map(\.sentence)
   }
 
-  @Test func anInvariantNamesTheEventThatBrokeIt() throws {
+  @Test func `an invariant violation names the event that caused it`() throws {
     let script = "set ack at_once\n1s op user write greeting bye"
     #expect(
       try sentences("replicated-kv", script, until: "2s") == [
         "at 1.021s, as n1 received n2>n1 forward#1: guarantee violated: "
           + "acknowledged writes are on disk on a majority of replicas"
       ])
-    let promoted = "set rule alone\n1s cut n1>n2\n1s cut n1>n3\n1s cut n2>n3"
+    let promotionScript = "set rule alone\n1s cut n1>n2\n1s cut n1>n3\n1s cut n2>n3"
     #expect(
-      try sentences("heartbeat-failover", promoted, until: "3s") == [
+      try sentences("heartbeat-failover", promotionScript, until: "3s") == [
         "at 2.02s, as n3 fired its timer promote: guarantee violated: "
           + "each epoch has at most one primary"
       ])
@@ -47,19 +48,19 @@ import Wording
     6s op east write cart "lamp"
     """
 
-  @Test func aLostWriteNamesItsClientItsNodeAndWhenItWasAcknowledged() throws {
-    let lost = try sentences("heartbeat-failover", cut + "\n9s heal", until: "12s")
+  @Test func `a lost write names its client, its node and when it was acknowledged`() throws {
+    let violations = try sentences("heartbeat-failover", cut + "\n9s heal", until: "12s")
     #expect(
-      lost == [
+      violations == [
         "at 12s, write cart \"book\" by west, acknowledged at 5.002s by n1, can no longer be read: "
           + "guarantee violated: no acknowledged write is lost"
       ])
   }
 
-  @Test func aStaleReadNamesTheWriteThatItMissed() throws {
-    let stale = try sentences("heartbeat-failover", cut + "\n7s op west read cart", until: "8s")
+  @Test func `a stale read names the write that it missed`() throws {
+    let violations = try sentences("heartbeat-failover", cut + "\n7s op west read cart", until: "8s")
     #expect(
-      stale == [
+      violations == [
         "at 8s, read cart by west, started at 7s, got [book] from n1 and missed "
           + "write cart \"lamp\" by east, acknowledged at 6.002s by n2: guarantee violated: "
           + "no read misses a write that was acknowledged before it"
@@ -67,27 +68,27 @@ import Wording
   }
 
   @Test(arguments: [["x"], ["x", "y"]])
-  func `a stale read of a log names the write that its answer lacks`(_ kept: [String]) throws {
+  func `a stale read of a log names the write missing from its response`(_ survivingValues: [String]) throws {
     // The lock forgets its holder, so the two workers edit the file at once and one overwrites the other.
-    let later = kept.dropFirst().map { "\n4s op worker2 add \($0)" }.joined()
+    let extraWrites = survivingValues.dropFirst().map { "\n4s op worker2 add \($0)" }.joined()
     let script = """
       set edit 1s
       1s op worker1 add gone
       1200ms crash lock wipe
       1250ms restart lock
-      1400ms op worker2 add x\(later)
+      1400ms op worker2 add x\(extraWrites)
       8s op storage read
       """
     let causes = try verdict("lease-lock", script, until: "9s").violations.map(\.cause)
     let reads = causes.compactMap { cause -> [Value?]? in
-      guard case .staleRead(let read, let missed, _) = cause else { return nil }
-      return [read.output, missed?.input]
+      guard case .staleRead(let read, let missedWrite, _) = cause else { return nil }
+      return [read.output, missedWrite?.input]
     }
-    #expect(reads == [[.list(kept.map(Value.text)), .text("gone")]])
+    #expect(reads == [[.list(survivingValues.map(Value.text)), .text("gone")]])
   }
 
-  @Test func missingProgressNamesWhatWasAskedAndSinceWhenAllIsWhole() throws {
-    // Nobody beats in time, so nobody is served.
+  @Test func `a liveness violation names the request and when the last fault ended`() throws {
+    // The failover timeout is too long for a new primary to take over, so no request is served.
     let script = """
       set rule majority
       set promote_after 600s
@@ -102,28 +103,29 @@ import Wording
         "at 15s, each write since 12s was refused, most recently write cart book by east, with no faults "
           + "since 2s: guarantee violated: each kind of request is served once all faults heal",
       ])
-    let silent =
+    let healedScript =
       "set retry 10s\n1s cut n1>n2\n1s cut n1>n3\n1001ms op n1 write k v\n2s heal\n18s op user read k"
-    #expect(try sentences("replicated-kv", silent, until: "20s", progress: true) == [])
-    let hung = "set retry 10s\nlink n1-n2 3s\nlink n1-n3 3s\n1s op user read k\n17s op user write k v"
+    #expect(try sentences("replicated-kv", healedScript, until: "20s", progress: true) == [])
+    let slowLinkScript =
+      "set retry 10s\nlink n1-n2 3s\nlink n1-n3 3s\n1s op user read k\n17s op user write k v"
     #expect(
-      try sentences("replicated-kv", hung, until: "20s", progress: true) == [
+      try sentences("replicated-kv", slowLinkScript, until: "20s", progress: true) == [
         "at 20s, write k v by user, started at 17s, ended with timeout, with no faults since 0s: "
           + "guarantee violated: "
           + "every operation is answered once all faults heal"
       ])
   }
 
-  @Test func whatStopsIsFoundThoughNothingIsWrongAtAnyOneInstant() throws {
-    // n1 holds the token until 200 ms; what is lost with its disk was the only one.
-    let stopped = "100ms crash n1 wipe\n1s restart n1"
-    #expect(try sentences("token-ring", stopped, until: "20s") == [])
+  @Test func `stalled progress is detected even though no invariant is violated`() throws {
+    // n1 holds the only token until 200 ms, so wiping its disk destroys the token.
+    let lostTokenScript = "100ms crash n1 wipe\n1s restart n1"
+    #expect(try sentences("token-ring", lostTokenScript, until: "20s") == [])
     #expect(
-      try sentences("token-ring", stopped, until: "20s", progress: true) == [
+      try sentences("token-ring", lostTokenScript, until: "20s", progress: true) == [
         "from 20s on, with no faults since 1s, not once in 5s: guarantee violated: "
           + "the token arrives somewhere at least every 5s"
       ])
-    // A restart that keeps the disk goes on, and so does a ring that is slow, but not too slow.
+    // Progress continues after a restart that preserves the disk, and on a moderately slow ring.
     for script in ["100ms crash n1\n1s restart n1", "set hold 1s\nlink all 3s"] {
       #expect(try sentences("token-ring", script, until: "20s", progress: true) == [], "\(script)")
     }
@@ -141,9 +143,9 @@ import Wording
       "the run ends at 30s; the last fault was over at 26s and heartbeat-failover settles in 10s"
     ),
   ])
-  func progressIsDemandedOnlyWhereAllIsWhole(_ script: String, _ obstacle: String) throws {
+  func `liveness is only checked after all faults have healed`(_ script: String, _ reason: String) throws {
     let verdict = try verdict(
       "heartbeat-failover", "set rule majority\n" + script, until: "30s", progress: true)
-    #expect(verdict.obstacles.contains(obstacle) && verdict.violations == [], "\(verdict)")
+    #expect(verdict.obstacles.contains(reason) && verdict.violations == [], "\(verdict)")
   }
 }

@@ -6,9 +6,10 @@ import Wording
 
 @testable import Sessions
 
-/// Every fault is taken back by one undo and done again by one redo, to the last detail.
+/// Checks that undo and redo restore the exact state for every kind of fault.
 @Suite struct FaultUndoTests {
-  /// A write is under way: n1 has replicated it to n2 and n3, and its timer runs.
+  /// Returns a session in the middle of a write, with n1's messages to n2 and n3 in flight and its retry
+  /// timer running, then applies `lines`.
   private func session(after lines: [String]) throws -> Session {
     let scenario = try Scripts.scenario("seed 5\n100ms op user write greeting bye", of: "replicated-kv")
     var session = Session(scenario, observer: Witness())
@@ -17,7 +18,7 @@ import Wording
     return session
   }
 
-  /// What comes before, and the fault.
+  /// Pairs of setup commands and the fault to test.
   static let faults: [([String], String)] = [
     ([], "crash n2"), ([], "crash n2 wipe"), ([], "crash n2 unsynced"), ([], "crash n1 torn"),
     (["crash n2"], "restart n2"), (["crash n1 torn"], "restart n1"), ([], "freeze n2"),
@@ -41,22 +42,22 @@ import Wording
   ]
 
   @Test(.long, arguments: faults)
-  func oneUndoTakesAFaultBackAndOneRedoDoesItAgain(_ before: [String], _ line: String) throws {
-    var session = try session(after: before)
-    let past = portrait(session.world)
+  func `one undo reverts a fault and one redo reapplies it`(_ setup: [String], _ line: String) throws {
+    var session = try session(after: setup)
+    let stateBefore = portrait(session.world)
     let command = try session.text.parse(line)
     try session.submit(command)
-    let done = portrait(session.world)
-    // What a command makes happen at once is shown by the redo.
-    let isDue = session.world.nextEventTime == session.now
-    #expect(done != past, "the command leaves a trace")
+    let stateAfter = portrait(session.world)
+    // Redo also executes any events that the command triggers immediately, so the states would differ.
+    let hasEventDue = session.world.nextEventTime == session.now
+    #expect(stateAfter != stateBefore, "the command has a visible effect")
     session.advance(by: .seconds(5))
-    let future = portrait(session.world)
-    #expect(session.undo() == true && portrait(session.world) == past)
-    #expect(session.redo() == true && (isDue || portrait(session.world) == done))
+    let finalState = portrait(session.world)
+    #expect(session.undo() == true && portrait(session.world) == stateBefore)
+    #expect(session.redo() == true && (hasEventDue || portrait(session.world) == stateAfter))
     session.seek(to: session.end)
-    #expect(portrait(session.world) == future)
-    // The same from the text of the recording alone.
+    #expect(portrait(session.world) == finalState)
+    // Replaying the recording produces the same run.
     session.finish()
     let text = ([RecordingText.header] + session.takeLines()).joined(separator: "\n") + "\n"
     let run = try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)

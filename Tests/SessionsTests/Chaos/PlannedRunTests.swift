@@ -7,7 +7,7 @@ import Wording
 
 @testable import Sessions
 
-/// A chaos of a system of the catalog, 60 s long.
+/// Returns a 60-second chaos test of a built-in system.
 func chaos(_ system: String, _ settings: [Command] = [], kinds: [FaultKind]? = nil) throws -> Chaos {
   Chaos(
     try Catalog.netsplit.entry(named: system), until: Instant.zero + .seconds(60), settings: settings,
@@ -16,19 +16,19 @@ func chaos(_ system: String, _ settings: [Command] = [], kinds: [FaultKind]? = n
 let majority = Command.set(parameter: "rule", to: .text("majority"))
 
 @Suite struct PlannedRunTests {
-  @Test(.long) func theSameSeedGivesTheSamePlanAndTheSameRun() throws {
+  @Test(.long) func `the same seed produces the same plan and the same run`() throws {
     let chaos = try chaos("heartbeat-failover", [majority])
     for seed in 0..<UInt64(10) {
       let plan = try chaos.plan(seed)
       #expect(try plan == chaos.plan(seed))
       #expect(try plan != chaos.plan(seed + 1))
-      let one = chaos.play(plan, seed: seed)
-      let two = chaos.play(plan, seed: seed)
-      #expect(one.world.digest == two.world.digest && one.commands == two.commands)
+      let firstRun = chaos.play(plan, seed: seed)
+      let secondRun = chaos.play(plan, seed: seed)
+      #expect(firstRun.world.digest == secondRun.world.digest && firstRun.commands == secondRun.commands)
     }
   }
 
-  @Test(.long) func byDefaultOnlyThatHappensWhatTheSystemSurvives() throws {
+  @Test(.long) func `by default, a plan only includes faults that the system claims to survive`() throws {
     let chaos = try chaos("replicated-kv")
     for seed in 0..<UInt64(100) {
       #expect(try !chaos.plan(seed).kinds.contains(.wipe))
@@ -37,11 +37,11 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
   }
 
   @Test(.long, arguments: Catalog.netsplit.names)
-  func afterThePlanEverythingIsHealedAndStaysSo(_ system: String) throws {
+  func `every fault has healed by the end of the fault phase`(_ system: String) throws {
     let chaos = try chaos(system, kinds: FaultKind.allCases)
-    // Plans hardly depend on the system, so each system gets seeds of its own.
-    let first = UInt64(try #require(Catalog.netsplit.names.firstIndex(of: system))) * 8
-    for seed in first..<first + (isSweep ? 8 : 2) {
+    // Plans barely depend on the system, so use different seeds for each one to cover more ground.
+    let firstSeed = UInt64(try #require(Catalog.netsplit.names.firstIndex(of: system))) * 8
+    for seed in firstSeed..<firstSeed + (isSweep ? 8 : 2) {
       let plan = try chaos.plan(seed)
       let run = chaos.play(plan, seed: seed)
       #expect(run.world.unhealed == [], "seed \(seed)")
@@ -51,36 +51,37 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
     }
   }
 
-  @Test(.long) func aScriptOfTheCommandsGivesTheSameRun() throws {
+  @Test(.long) func `running the recorded commands as a script reproduces the run`() throws {
     let chaos = try chaos("heartbeat-failover", [majority], kinds: FaultKind.allCases)
     for seed in 0..<UInt64(20) {
-      let planned = chaos.play(try chaos.plan(seed), seed: seed)
-      let script = Script(commands: planned.commands, until: Position(chaos.end))
+      let plannedRun = chaos.play(try chaos.plan(seed), seed: seed)
+      let script = Script(commands: plannedRun.commands, until: Position(chaos.end))
       let world = Playback(playing: chaos.run(script, seed: seed)).world
-      #expect(world.history == planned.world.history, "seed \(seed)")
-      #expect(world.nodes.map(\.inspection) == planned.world.nodes.map(\.inspection), "seed \(seed)")
-      #expect(world.eventCount == planned.world.eventCount, "seed \(seed)")
+      #expect(world.history == plannedRun.world.history, "seed \(seed)")
+      #expect(world.nodes.map(\.inspection) == plannedRun.world.nodes.map(\.inspection), "seed \(seed)")
+      #expect(world.eventCount == plannedRun.world.eventCount, "seed \(seed)")
     }
   }
 
-  @Test func clientsAskWithFewKeysAndEveryWriteHasItsOwnValue() throws {
+  @Test func `the workload uses a few keys and a unique value for each write`() throws {
     let chaos = try chaos("replicated-kv")
     let plan = try chaos.plan(3)
     var values: [String] = []
     var keys: Set<String> = []
-    var late: Set<NodeID> = []
+    var callersAfterRecovery: Set<NodeID> = []
     for step in plan.steps {
       guard case .command(.call(let id, let words)) = step.content else { continue }
       keys.insert(words[1].text)
       if words.count == 3 { values.append(words[2].text) }
-      if step.position.instant >= plan.phases.settled { late.insert(id) }
+      if step.position.instant >= plan.phases.settled { callersAfterRecovery.insert(id) }
       #expect(step.position.instant <= plan.phases.last)
     }
     #expect(keys == ["greeting", "k"] && values.count > 10 && Set(values).count == values.count)
-    #expect(late == Set(chaos.roster.ids), "in the end everybody is asked")
+    #expect(
+      callersAfterRecovery == Set(chaos.roster.ids), "every node and client makes a request after recovery")
   }
 
-  @Test func aPlanNeedsTimeForItsPhases() throws {
+  @Test func `a plan requires enough time for all its phases`() throws {
     let entry = try Catalog.netsplit.entry(named: "replicated-kv")
     #expect(throws: PlanTooShort(system: "replicated-kv", least: .seconds(18))) {
       try Chaos(entry, until: Instant.zero + .milliseconds(17_999)).plan(1)
@@ -90,7 +91,7 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
       plan.phases.healed == Instant.zero + .seconds(1) && plan.phases.settled == Instant.zero + .seconds(16))
   }
 
-  @Test func `a heavy run is left as soon as nobody waits for it`() throws {
+  @Test func `a long run stops promptly when it's canceled`() throws {
     var chaos = try chaos("heartbeat-failover")
     chaos = Chaos(chaos.entry, until: Instant.zero + .seconds(3_600))
     let plan = try chaos.plan(0)

@@ -3,7 +3,7 @@ import Testing
 @testable import Sessions
 
 @Suite struct SeedsTests {
-  @Test func seedsAreARangeOrOne() throws {
+  @Test func `seeds can be a range or a single number`() throws {
     #expect(try Range(seeds: "0..<1000") == 0..<1000)
     #expect(try Range(seeds: "5...9") == 5..<10)
     #expect(try Range(seeds: "34") == 34..<35)
@@ -16,23 +16,25 @@ import Testing
     ("1...2...3", "expected seeds"),
     ("18446744073709551615", "expected seeds"),
   ])
-  func otherSeedsAreRefused(_ text: String, _ part: String) {
+  func `invalid seed ranges are rejected`(_ text: String, _ expectedText: String) {
     let error = #expect(throws: SeedError.self) { try Range(seeds: text) }
-    #expect(error?.description.contains(part) == true, "\(error?.description ?? "")")
+    #expect(error?.description.contains(expectedText) == true, "\(error?.description ?? "")")
   }
 
-  @Test(arguments: [1, 2, 3, 8, 40] as [UInt64]) func theShardsTogetherAreTheWhole(_ count: UInt64) throws {
+  @Test(arguments: [1, 2, 3, 8, 40] as [UInt64]) func `the shards cover every seed exactly once`(
+    _ count: UInt64
+  ) throws {
     let seeds: Range<UInt64> = 7..<44
-    var all: [UInt64] = []
+    var coveredSeeds: [UInt64] = []
     for number in 1...count {
       let shard = try Shard(parsing: "\(number)/\(count)")
-      all += (0..<shard.share(of: UInt64(seeds.count))).map { shard.seed($0, of: seeds) }
+      coveredSeeds += (0..<shard.share(of: UInt64(seeds.count))).map { shard.seed($0, of: seeds) }
     }
-    #expect(all.sorted() == Array(seeds))
+    #expect(coveredSeeds.sorted() == Array(seeds))
   }
 
   @Test(arguments: ["0/8", "9/8", "1/0", "-1/8", "1", "a/8", "1/8/2", "", "auto/", "auto/0", "auto/8/1"])
-  func otherShardsAreRefused(_ text: String) {
+  func `invalid shards are rejected`(_ text: String) {
     #expect(throws: SeedError.self) { try Shard(parsing: text, environment: ["JOB_COMPLETION_INDEX": "0"]) }
   }
 
@@ -43,7 +45,7 @@ import Testing
     ]
   }
 
-  @Test func autoIsTheTaskOfASlurmArray() throws {
+  @Test func `auto takes the shard from a Slurm array`() throws {
     func shard(_ environment: [String: String], _ text: String = "auto") throws -> String {
       try Shard(parsing: text, environment: environment).text
     }
@@ -57,11 +59,11 @@ import Testing
     ] {
       #expect(throws: SeedError.self) { try shard(environment) }
     }
-    // One task that is run again does not know the others.
+    // A task that's rerun on its own looks like an array of one, so its shard can't be inferred.
     #expect(throws: SeedError.self) { try shard(slurm(3, 3, 3, 1), "auto/8") }
   }
 
-  @Test func autoIsThePodOfAnIndexedJobThatSaysHowManyThereAre() throws {
+  @Test func `auto takes the shard from a Kubernetes indexed Job, given the total`() throws {
     let pod = ["JOB_COMPLETION_INDEX": "0"]
     #expect(try Shard(parsing: "auto/8", environment: pod).text == "1/8")
     #expect(try Shard(parsing: "auto/8", environment: ["JOB_COMPLETION_INDEX": "7"]).text == "8/8")
@@ -91,7 +93,7 @@ import Testing
       } + [ChaosLine.done(done ?? total, of: total, violated: violated.count).text]
   }
 
-  @Test func linesReadBack() throws {
+  @Test func `report lines round-trip through text`() throws {
     let lines: [ChaosLine] = [
       .head(job: job, seeds: 3..<9, shard: .whole),
       .head(job: job, seeds: 0..<1000, shard: try Shard(parsing: "2/8")),
@@ -106,35 +108,35 @@ import Testing
     }
   }
 
-  @Test func shardsSumUpToTheWhole() throws {
-    var sum = ChaosSum()
-    try sum.add(lines("2/3", violated: [4, 1]))
-    try sum.add(lines("1/3") + lines("3/3", violated: [2]))
-    #expect(sum.job == job && sum.sortedViolations.map(\.seed) == [1, 2, 4])
-    #expect(sum.sortedViolations.last?.reproduce == "netsplit run x --seed 4")
-    #expect(sum.sortedViolations.first?.sentence == "at 2s: guarantee violated: p")
-    let coverage = sum.coverage
+  @Test func `merging every shard gives a complete report`() throws {
+    var report = ChaosSum()
+    try report.add(lines("2/3", violated: [4, 1]))
+    try report.add(lines("1/3") + lines("3/3", violated: [2]))
+    #expect(report.job == job && report.sortedViolations.map(\.seed) == [1, 2, 4])
+    #expect(report.sortedViolations.last?.reproduce == "netsplit run x --seed 4")
+    #expect(report.sortedViolations.first?.sentence == "at 2s: guarantee violated: p")
+    let coverage = report.coverage
     #expect(coverage.run == 20 && coverage.of == 20 && coverage.missing == [] && coverage.twice == [])
   }
 
-  @Test func whatIsMissingOrCountedTwiceIsSaid() throws {
-    var sum = ChaosSum()
-    try sum.add(lines("1/2", violated: [2], done: 3))
-    try sum.add(lines("1/2", violated: [2], done: 2))
-    try sum.add(Array(lines("2/2").dropLast()))
-    #expect(sum.coverage.twice == [0..<1, 2..<3] && sum.coverage.run == 3)
-    #expect(sum.coverage.missing == [1..<2, 3..<4, 5..<20])
-    #expect(sum.violated.count == 1)
+  @Test func `missing and repeated seeds are reported`() throws {
+    var report = ChaosSum()
+    try report.add(lines("1/2", violated: [2], done: 3))
+    try report.add(lines("1/2", violated: [2], done: 2))
+    try report.add(Array(lines("2/2").dropLast()))
+    #expect(report.coverage.twice == [0..<1, 2..<3] && report.coverage.run == 3)
+    #expect(report.coverage.missing == [1..<2, 3..<4, 5..<20])
+    #expect(report.violated.count == 1)
   }
 
-  @Test func whatIsNoChaosRunOrAnotherJobIsRefusedWithItsLine() throws {
-    var sum = ChaosSum()
-    #expect(throws: (any Error).self) { try sum.add(["hello"]) }
-    #expect(throws: (any Error).self) { try sum.add(["seed 3: something"]) }
-    try sum.add(lines("1/2"))
-    let other = try ["", lines("2/2")[0].replacing("60s", with: "61s")]
-    #expect(throws: (any Error).self) { try sum.add(other) }
-    let wrong = try lines("2/2").map { $0.replacing("10 of 10", with: "11 of 11") }
-    #expect(throws: (any Error).self) { try sum.add(wrong) }
+  @Test func `malformed output and output from another job are rejected`() throws {
+    var report = ChaosSum()
+    #expect(throws: (any Error).self) { try report.add(["hello"]) }
+    #expect(throws: (any Error).self) { try report.add(["seed 3: something"]) }
+    try report.add(lines("1/2"))
+    let otherJob = try ["", lines("2/2")[0].replacing("60s", with: "61s")]
+    #expect(throws: (any Error).self) { try report.add(otherJob) }
+    let wrongCounts = try lines("2/2").map { $0.replacing("10 of 10", with: "11 of 11") }
+    #expect(throws: (any Error).self) { try report.add(wrongCounts) }
   }
 }

@@ -9,76 +9,78 @@ import Wording
 @Suite struct ShrinkingTests {
   private let alone = Command.set(parameter: "rule", to: .text("alone"))
 
-  /// The violations of the first seeds.
   private func violations(_ chaos: Chaos, _ seeds: Range<UInt64>) throws -> [Chaos.FailingSeed] {
     try seeds.compactMap { try chaos.failure(of: $0) }
   }
-  private func verdict(_ shrinking: Shrinking, _ lines: [String]) throws -> RunVerdict {
-    let text = CommandText(roster: shrinking.chaos.roster, schema: shrinking.chaos.entry.schema)
-    let run = shrinking.chaos.run(try ScriptText.read(lines, text: text), seed: shrinking.seed)
-    return RunVerdict(of: Playback(playing: run).world, demandsProgress: shrinking.demandsProgress)
+
+  private func verdict(_ shrinker: Shrinking, _ lines: [String]) throws -> RunVerdict {
+    let text = CommandText(roster: shrinker.chaos.roster, schema: shrinker.chaos.entry.schema)
+    let run = shrinker.chaos.run(try ScriptText.read(lines, text: text), seed: shrinker.seed)
+    return RunVerdict(of: Playback(playing: run).world, demandsProgress: shrinker.demandsProgress)
   }
 
-  @Test(.long) func theSmallerScriptBreaksTheSamePromise() throws {
+  @Test(.long) func `a shrunk script is minimal and violates the same guarantee`() throws {
     let chaos = try chaos("heartbeat-failover", [alone])
-    let violations = try violations(chaos, 0..<10)
-    #expect(Set(violations.map(\.violation.promise)).count == 2)
-    for violation in violations {
-      let shrinking = try #require(Shrinking(violation, of: chaos))
-      #expect(shrinking.script.commands.count < 10 && shrinking.firstCount == violation.commands.count)
+    let failures = try violations(chaos, 0..<10)
+    #expect(Set(failures.map(\.violation.promise)).count == 2)
+    for failure in failures {
+      let shrinker = try #require(Shrinking(failure, of: chaos))
+      #expect(shrinker.script.commands.count < 10 && shrinker.firstCount == failure.commands.count)
       let text = CommandText(roster: chaos.roster)
-      let lines = ScriptText.print(shrinking.script, text: text)
+      let lines = ScriptText.print(shrinker.script, text: text)
       #expect(
-        try verdict(shrinking, lines).violations.contains { $0.promise == violation.violation.promise },
-        "seed \(violation.seed): \(lines)")
+        try verdict(shrinker, lines).violations.contains { $0.promise == failure.violation.promise },
+        "seed \(failure.seed): \(lines)")
       // The last line is `until`.
       for index in lines.indices.dropLast() {
-        var fewer = lines
-        fewer.remove(at: index)
+        var shorterScript = lines
+        shorterScript.remove(at: index)
         #expect(
-          try !verdict(shrinking, fewer).violations.contains { $0.promise == violation.violation.promise },
-          "seed \(violation.seed) needs no \(lines[index])")
+          try !verdict(shrinker, shorterScript).violations.contains {
+            $0.promise == failure.violation.promise
+          },
+          "seed \(failure.seed) still fails without \(lines[index])")
       }
     }
   }
 
-  @Test(.long) func timesAreRoundedAndTheEndComesEarly() throws {
+  @Test(.long) func `shrinking rounds times and ends the run soon after the violation`() throws {
     let chaos = try chaos("heartbeat-failover", [alone])
-    var rounded = 0
-    var all = 0
-    for violation in try violations(chaos, 0..<6) {
-      let script = try #require(Shrinking(violation, of: chaos)).script
+    var roundedCount = 0
+    var totalCount = 0
+    for failure in try violations(chaos, 0..<6) {
+      let script = try #require(Shrinking(failure, of: chaos)).script
       let end = try #require(script.until).instant
       let instants = script.commands.map(\.position.instant) + [end]
-      #expect(instants.allSatisfy { $0.microseconds % 1_000 == 0 }, "seed \(violation.seed)")
-      #expect(end < violation.violation.time + .seconds(1), "seed \(violation.seed)")
-      all += instants.count
-      rounded += instants.count { $0.microseconds % 100_000 == 0 }
+      #expect(instants.allSatisfy { $0.microseconds % 1_000 == 0 }, "seed \(failure.seed)")
+      #expect(end < failure.violation.time + .seconds(1), "seed \(failure.seed)")
+      totalCount += instants.count
+      roundedCount += instants.count { $0.microseconds % 100_000 == 0 }
     }
-    #expect(rounded * 2 > all, "\(rounded) of \(all)")
+    #expect(roundedCount * 2 > totalCount, "\(roundedCount) of \(totalCount)")
   }
 
-  @Test(.long) func missingProgressIsShrunkWithTheNetworkHealed() throws {
-    let slow = Command.set(parameter: "promote_after", to: .time(.seconds(600)))
-    let chaos = try chaos("heartbeat-failover", [majority, slow])
-    let violation = try #require(try violations(chaos, 0..<5).first)
-    let shrinking = try #require(Shrinking(violation, of: chaos))
-    #expect(shrinking.demandsProgress && shrinking.script.commands.count <= 4)
-    let lines = ScriptText.print(shrinking.script, text: CommandText(roster: chaos.roster))
-    #expect(try verdict(shrinking, lines).violations.map(\.promise).contains(violation.violation.promise))
-    #expect(try verdict(shrinking, lines).obstacles == [])
-    let ill = try verdict(shrinking, lines.filter { !$0.contains("restart") })
-    #expect(ill.violations == [] && ill.obstacles.first?.hasSuffix("is down") == true)
+  @Test(.long) func `shrinking a liveness violation keeps the commands that heal its faults`() throws {
+    let slowFailover = Command.set(parameter: "promote_after", to: .time(.seconds(600)))
+    let chaos = try chaos("heartbeat-failover", [majority, slowFailover])
+    let failure = try #require(try violations(chaos, 0..<5).first)
+    let shrinker = try #require(Shrinking(failure, of: chaos))
+    #expect(shrinker.demandsProgress && shrinker.script.commands.count <= 4)
+    let lines = ScriptText.print(shrinker.script, text: CommandText(roster: chaos.roster))
+    #expect(try verdict(shrinker, lines).violations.map(\.promise).contains(failure.violation.promise))
+    #expect(try verdict(shrinker, lines).obstacles == [])
+    let unhealedVerdict = try verdict(shrinker, lines.filter { !$0.contains("restart") })
+    #expect(unhealedVerdict.violations == [] && unhealedVerdict.obstacles.first?.hasSuffix("is down") == true)
   }
 
-  @Test func itTriesNoMoreRunsThanItMayAndStopsWhenAsked() throws {
+  @Test func `shrinking respects its run limit and can be canceled`() throws {
     let chaos = try chaos("heartbeat-failover", [alone])
-    let violation = try #require(try violations(chaos, 0..<5).first)
-    let few = try #require(Shrinking(violation, of: chaos, mostRuns: 7))
-    #expect(few.runs == 7)
+    let failure = try #require(try violations(chaos, 0..<5).first)
+    let shrinker = try #require(Shrinking(failure, of: chaos, mostRuns: 7))
+    #expect(shrinker.runs == 7)
     let text = CommandText(roster: chaos.roster)
-    let verdict = try verdict(few, ScriptText.print(few.script, text: text))
-    #expect(verdict.violations.contains { $0.promise == violation.violation.promise })
-    #expect(Shrinking(violation, of: chaos, while: { false }) == nil)
+    let verdict = try verdict(shrinker, ScriptText.print(shrinker.script, text: text))
+    #expect(verdict.violations.contains { $0.promise == failure.violation.promise })
+    #expect(Shrinking(failure, of: chaos, while: { false }) == nil)
   }
 }

@@ -8,19 +8,25 @@ import Testing
   private func read(_ bytes: [UInt8], cut: Bool = false) throws(TextFileError) -> TextFile {
     try TextFile(bytes, path: "f.txt", mayBeCut: cut)
   }
+
   private func refusal(_ bytes: [UInt8]) -> String {
-    do throws(TextFileError) { return "read as \(try read(bytes).lines)" } catch { return error.description }
+    do throws(TextFileError) {
+      return "read as \(try read(bytes).lines)"
+    } catch {
+      return error.description
+    }
   }
+
   private func refusal(_ text: String) -> String { refusal(Array(text.utf8)) }
 
-  @Test func linesAreReadWithEitherEnd() throws {
+  @Test func `lines can end in LF or CRLF`() throws {
     let file = try read(Array("\u{FEFF}a\r\nb\tü\n\nlast".utf8))
     #expect(file.lines == ["a", "b\tü", "", "last"] && file.isCut)
     #expect(file.text == "a\nb\tü\n\nlast")
     #expect(try read(Array("a\n".utf8)).text == "a\n")
   }
 
-  @Test func everyRefusalHasItsWording() {
+  @Test func `each kind of invalid file has its own error message`() {
     #expect(refusal([]) == "f.txt:1:1: the file is empty")
     #expect(
       refusal([0x61, 0x0A, 0x62, 0xFF])
@@ -39,31 +45,33 @@ import Testing
     #expect(located("a\u{1B}.txt", Diagnostic(line: 1, column: 2, "x")) == "a?.txt:1:2: x")
   }
 
-  @Test func wrongBytesAreFoundWhereTheyStand() {
-    let wrong: [[UInt8]] = [
+  @Test func `invalid UTF-8 is reported at its first byte`() {
+    let invalidSequences: [[UInt8]] = [
       [0x80], [0xC0, 0x80], [0xC3], [0xE0, 0x80, 0x80], [0xED, 0xA0, 0x80], [0xF4, 0x90, 0x80, 0x80], [0xF5],
       [0xE2, 0x82], [0xF0, 0x9F, 0x98], [0xC3, 0x61],
     ]
-    for bytes in wrong { #expect(firstInvalidByte(([0x61] + bytes)[...]) == 1) }
+    for bytes in invalidSequences { #expect(firstInvalidByte(([0x61] + bytes)[...]) == 1) }
     #expect(firstInvalidByte(Array("aü€😀\u{10FFFF}\u{D7FF}".utf8)[...]) == nil)
   }
 
-  @Test func aLastLineMayEndInTheMiddleOfACharacterWhereTheFileWasAppendedTo() throws {
+  @Test func `a partial last line can end in the middle of a character`() throws {
     let file = try read([0x61, 0x0A, 0x62, 0xC3], cut: true)
     #expect(file.lines.count == 2 && file.isCut)
     #expect(throws: TextFileError.self) { try read([0x61, 0xC3, 0x0A, 0x62], cut: true) }
   }
 
-  @Test func filesThatCannotBeOpenedSayWhy() throws {
-    func refusal(_ path: String) -> String {
-      do throws(TextFileError) { return "read as \(try TextFile(reading: path))" } catch {
+  @Test func `the error says why a file can't be opened`() throws {
+    func openError(_ path: String) -> String {
+      do throws(TextFileError) {
+        return "read as \(try TextFile(reading: path))"
+      } catch {
         return error.description
       }
     }
-    #expect(refusal("/no/such/file") == "cannot open /no/such/file: No such file or directory")
-    #expect(refusal("/").hasPrefix("cannot open /: Is a directory"))
-    #expect(refusal("a\0b") == "cannot open a?b: its name contains a null byte")
-    #expect(refusal("/dev/zero") == "/dev/zero:1:1: the file is larger than 16 MiB, which is the limit")
+    #expect(openError("/no/such/file") == "cannot open /no/such/file: No such file or directory")
+    #expect(openError("/").hasPrefix("cannot open /: Is a directory"))
+    #expect(openError("a\0b") == "cannot open a?b: its name contains a null byte")
+    #expect(openError("/dev/zero") == "/dev/zero:1:1: the file is larger than 16 MiB, which is the limit")
     let path = NSTemporaryDirectory() + "netsplit-\(UUID().uuidString).txt"
     try Data("4s heal\n".utf8).write(to: URL(fileURLWithPath: path))
     defer { try? FileManager.default.removeItem(atPath: path) }

@@ -18,12 +18,12 @@ import Testing
     set rule alone
     4s partition n1 west | n2 n3 east
     5s op west write cart "book"
-    6s/2 op east write cart "lamp"        # stepped: after two events of that instant
+    6s/2 op east write cart "lamp"        # after the first two events at 6s
     9s heal
     11s reached
     12s end digest=9f3c61d2a07be845
     bookmark alone
-    run majority from alone               # its head and commands, then what follows
+    run majority from alone               # inherits its scenario and commands
     set rule majority
 
     """
@@ -31,12 +31,14 @@ import Testing
   private func read(_ text: String) throws(Diagnostic) -> RecordingText.Result {
     try RecordingText.read(text, systems: Example.systems)
   }
+
   private func refusal(_ text: String) -> String {
     Example.refusal { () throws(Diagnostic) in try read(text) }
   }
+
   private let head = "netsplit recording 2\nrun a\nsystem heartbeat-failover\n"
 
-  @Test func theExampleOfTheDesignIsRead() throws {
+  @Test func `the example recording parses`() throws {
     let result = try read(Self.example)
     #expect(result.warnings == [])
     let recording = result.recording
@@ -55,7 +57,7 @@ import Testing
       ])
   }
 
-  @Test func theWriterWritesTheLinesOfTheExample() throws {
+  @Test func `printing reproduces the lines of the example`() throws {
     let recording = try read(Self.example).recording
     let run = recording.runs[0]
     let text = CommandText(roster: run.scenario.roster)
@@ -76,23 +78,25 @@ import Testing
       RecordingText.line(.end(at(12_000), digest: RunDigest(bits: 0xab)), in: text)
         == "12s end digest=00000000000000ab")
     let lines = [RecordingText.header] + RecordingText.lines(of: run)
-    let back = try read(lines.joined(separator: "\n") + "\n").recording.runs[0]
-    #expect(back.scenario == run.scenario && back.commands == run.commands && back.digest == run.digest)
+    let parsedRun = try read(lines.joined(separator: "\n") + "\n").recording.runs[0]
+    #expect(
+      parsedRun.scenario == run.scenario && parsedRun.commands == run.commands
+        && parsedRun.digest == run.digest)
   }
 
-  @Test func forksUndoAndRedoAreReadAsTheyHappened() throws {
-    let past = head + "4s crash n1\n8s crash n2\n9s reached\n5s heal\n"
-    #expect(try read(past).recording.runs[0].commands.map(\.position) == [at(4_000), at(5_000)])
-    let back = try read(past + "undo\n").recording.runs[0]
-    #expect(back.commands.map(\.position) == [at(4_000), at(8_000)] && back.end == at(9_000))
-    let again = try read(past + "undo\nredo\n6s reached\n").recording.runs[0]
-    #expect(again.commands.map(\.position) == [at(4_000), at(5_000)] && again.end == at(6_000))
-    #expect(again.branches.canUndo)
+  @Test func `parsing replays forks, undos and redos in order`() throws {
+    let forkedText = head + "4s crash n1\n8s crash n2\n9s reached\n5s heal\n"
+    #expect(try read(forkedText).recording.runs[0].commands.map(\.position) == [at(4_000), at(5_000)])
+    let undoneRun = try read(forkedText + "undo\n").recording.runs[0]
+    #expect(undoneRun.commands.map(\.position) == [at(4_000), at(8_000)] && undoneRun.end == at(9_000))
+    let redoneRun = try read(forkedText + "undo\nredo\n6s reached\n").recording.runs[0]
+    #expect(redoneRun.commands.map(\.position) == [at(4_000), at(5_000)] && redoneRun.end == at(6_000))
+    #expect(redoneRun.branches.canUndo)
     #expect(refusal(head + "undo\n") == "4:1: there is nothing to undo here")
     #expect(refusal(head + "1s heal\nredo\n") == "5:1: there is nothing to redo here")
   }
 
-  @Test func aBookmarkKeepsTheRunAsItWas() throws {
+  @Test func `a bookmark isn't affected by later changes to the run`() throws {
     let text = head + "4s crash n1\n8s crash n2\nbookmark both\n6s bookmark one\n5s heal\nrun b from both\n"
     let recording = try read(text).recording
     #expect(recording.run(named: "both")?.commands.map(\.position) == [at(4_000), at(8_000)])
@@ -103,15 +107,15 @@ import Testing
     #expect(try read(text + "lesson x step y\nlesson z step w\n").recording.lesson?.lesson == "z")
   }
 
-  @Test func whatFollowsADigestMakesItVoid() throws {
-    let ended = head + "4s heal\n12s end digest=0000000000000001\n"
-    #expect(try read(ended + "11s reached\n").recording.runs[0].digest?.bits == 1)
+  @Test func `changing a run invalidates its digest`() throws {
+    let finishedText = head + "4s heal\n12s end digest=0000000000000001\n"
+    #expect(try read(finishedText + "11s reached\n").recording.runs[0].digest?.bits == 1)
     for line in ["13s reached", "13s heal", "5s heal", "undo"] {
-      #expect(try read(ended + line + "\n").recording.runs[0].digest == nil)
+      #expect(try read(finishedText + line + "\n").recording.runs[0].digest == nil)
     }
   }
 
-  @Test func aScenarioOwnTimedLinesStandBeforeWhatWasPlayed() throws {
+  @Test func `scenario lines must come before the user's actions`() throws {
     let run = try read(head + "at 4s crash n1\n5s restart n1\n").recording.runs[0]
     #expect(run.scenario.script.map(\.position) == [at(4_000)] && run.commands.map(\.position) == [at(5_000)])
     #expect(
@@ -120,31 +124,33 @@ import Testing
       refusal(head + "5s heal\nset rule alone\n").hasPrefix("5:1: expected a time such as 4s, undo, redo"))
   }
 
-  @Test func aLastLineThatWasCutOffIsLeftOutAndReported() throws {
-    let whole = Self.example
-    for length in whole.indices.dropFirst(21) where whole[length] != "\n" {
-      let text = String(whole[..<length])
+  @Test func `a truncated last line is skipped with a warning`() throws {
+    let fullText = Self.example
+    for endIndex in fullText.indices.dropFirst(21) where fullText[endIndex] != "\n" {
+      let text = String(fullText[..<endIndex])
       guard let result = try? read(text) else {
         Issue.record("not read: \(text.suffix(40))")
         return
       }
-      let hasNamedRun = !text.contains("run alone\n") || text.contains("version 2\n")
-      #expect(result.warnings.count == (text.hasSuffix("\n") ? 0 : 1) + (hasNamedRun ? 0 : 1))
+      let isLastRunValid = !text.contains("run alone\n") || text.contains("version 2\n")
+      #expect(result.warnings.count == (text.hasSuffix("\n") ? 0 : 1) + (isLastRunValid ? 0 : 1))
     }
-    let cut = try read(head + "4s crash n1\n5s cra")
-    #expect(cut.recording.runs[0].commands.count == 1)
+    let truncatedResult = try read(head + "4s crash n1\n5s cra")
+    #expect(truncatedResult.recording.runs[0].commands.count == 1)
     #expect(
-      cut.warnings.map(\.description) == ["5:1: the last line is truncated and was skipped: \"5s cra\""])
+      truncatedResult.warnings.map(\.description) == [
+        "5:1: the last line is truncated and was skipped: \"5s cra\""
+      ])
     #expect(try read("netsplit recording 2\nrun a\nsys").recording.runs == [])
   }
 
-  @Test func `a recording of version 1 is read without its digests, which counted words too`() throws {
+  @Test func `digests in a version 1 recording are ignored`() throws {
     let run = "run a\nsystem heartbeat-failover\n4s end digest=0000000000000001\n"
     #expect(try read("netsplit recording 1\n" + run).recording.runs[0].digest == nil)
     #expect(try read("netsplit recording 2\n" + run).recording.runs[0].digest?.bits == 1)
   }
 
-  @Test func anotherVersionOfTheSystemIsAWarning() throws {
+  @Test func `a different system version produces a warning`() throws {
     let text = head.replacing("failover\n", with: "failover version 1\n")
     let message =
       "recorded with version 1 of heartbeat-failover, the program has 2: the run may differ"
@@ -181,31 +187,32 @@ import Testing
       "netsplit recording 2\nrun a\nsystem heartbeat-failover\n4s rached\n",
       "4:4: expected reached, end, bookmark or a command, found \"rached\"; did you mean \"reached\"?"
     ),
-  ]) func everyRefusalHasItsWording(text: String, message: String) {
+  ]) func `each syntax error has its own message`(text: String, message: String) {
     #expect(refusal(text) == message)
   }
 
-  @Test(.long) func limitsHaveTheirOwnMessages() {
+  @Test(.long) func `each size limit has its own message`() {
     let header = "netsplit recording 2\n"
     let runs = (1...1_001).map { "run r\($0)\nsystem heartbeat-failover\n" }.joined()
     #expect(refusal(header + runs) == "2002:5: a recording can have at most 1000 runs")
-    let large = header + String(repeating: "#", count: 16 << 20)
-    #expect(refusal(large) == "1:1: the recording has 16777237 bytes; the limit is 16777216")
+    let oversizedText = header + String(repeating: "#", count: 16 << 20)
+    #expect(refusal(oversizedText) == "1:1: the recording has 16777237 bytes; the limit is 16777216")
     let lines = header + String(repeating: "\n", count: 1_000_000)
     #expect(refusal(lines) == "1000001:1: a recording can have at most 1000000 lines")
   }
 
-  @Test func `what a person played for long is read again`() throws {
+  @Test func `a recording of a very long session still parses`() throws {
     let heals = String(repeating: "4s heal\n", count: 10_001)
-    let long = try RecordingText.read(head + heals, systems: .netsplit).recording
-    #expect(long.runs.last?.commands.count == 10_001)
+    let longRecording = try RecordingText.read(head + heals, systems: .netsplit).recording
+    #expect(longRecording.runs.last?.commands.count == 10_001)
     let restarts = (1...1_001).map { "run main\nsystem heartbeat-failover\nseed \($0)\n" }.joined()
-    let kept = "netsplit recording 2\nrun first\nsystem heartbeat-failover\n"
-    let often = try RecordingText.read(kept + restarts, systems: .netsplit).recording
-    #expect(often.runs.last?.scenario.seed == 1_001 && often.run(named: "first") != nil)
+    let firstRun = "netsplit recording 2\nrun first\nsystem heartbeat-failover\n"
+    let restartedRecording = try RecordingText.read(firstRun + restarts, systems: .netsplit).recording
+    #expect(
+      restartedRecording.runs.last?.scenario.seed == 1_001 && restartedRecording.run(named: "first") != nil)
   }
 
-  @Test(.long) func damagedRecordingsNeverTrap() {
+  @Test(.long) func `a corrupted recording never crashes the parser`() {
     var random = Random(seed: 4, stream: "recordings")
     let noise = Array("0s/|\"\n#x=f \u{1B}")
     for _ in 0..<1_000 {

@@ -6,11 +6,12 @@ import Testing
 @testable import Sessions
 
 @Suite struct RunDigestTests {
-  private func played(_ lines: String..., for length: Duration) throws -> Session {
+  private func played(_ lines: String..., for duration: Duration) throws -> Session {
     var session = Session(try ScenarioText.read(["system heartbeat-failover"] + lines, systems: .netsplit))
-    session.advance(by: length)
+    session.advance(by: duration)
     return session
   }
+
   private func lastRun(_ lines: [String]) throws -> Run {
     let text = ([RecordingText.header] + lines).joined(separator: "\n") + "\n"
     return try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)
@@ -22,7 +23,7 @@ import Testing
   }
 
   @Test(.long) func `a long run is sampled, and its recording replays in sync`() throws {
-    var session = try played(for: .seconds(10))
+    var session = try self.played(for: .seconds(10))
     while session.world.traceCount < 3 * RunDigest.sampleSize { session.advance(by: .seconds(10)) }
     session.finish()
     let run = try lastRun(session.takeLines())
@@ -32,10 +33,10 @@ import Testing
   }
 
   @Test func `a sampled digest notices a small change between its samples`() throws {
-    let early = try played("at 1001ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
-    let late = try played("at 1002ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
-    let stride = early.traceCount + 1
-    #expect(early.digest(stride: stride) != late.digest(stride: stride))
+    let earlyCrash = try played("at 1001ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
+    let lateCrash = try played("at 1002ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
+    let stride = earlyCrash.traceCount + 1
+    #expect(earlyCrash.digest(stride: stride) != lateCrash.digest(stride: stride))
   }
 
   @Test func `a second digest for the same run doesn't replace the first`() throws {

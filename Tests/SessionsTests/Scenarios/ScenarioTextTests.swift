@@ -3,7 +3,7 @@ import Testing
 
 @testable import Sessions
 
-/// A made-up system for tests of text.
+/// A stub system for testing parsers. It can't be run.
 enum Example {
   static let schema = Schema(
     description: SystemDescription(
@@ -16,15 +16,24 @@ enum Example {
     ],
     requests: [Usage("write", ["KEY", "VALUE"], "")], messageKinds: ["heartbeat"], timers: ["election"],
     nodeFields: [], globals: [], tables: [])
-  static let systems = Catalog([SystemEntry(schema: schema) { _ in preconditionFailure("only a text") }])
+
+  static let systems = Catalog([
+    SystemEntry(schema: schema) { _ in preconditionFailure("the stub can't be run") }
+  ])
+
   static let text = CommandText(roster: Roster(nodes: schema.description.nodes), schema: schema)
 
   static func scenario(_ text: String) throws(Diagnostic) -> Scenario {
     try ScenarioText.read(
       text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init), systems: systems)
   }
+
   static func refusal<T>(_ read: () throws(Diagnostic) -> T) -> String {
-    do throws(Diagnostic) { return "read as \(try read())" } catch { return error.description }
+    do throws(Diagnostic) {
+      return "read as \(try read())"
+    } catch {
+      return error.description
+    }
   }
 }
 
@@ -52,7 +61,7 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
     at 9s heal
     """
 
-  @Test func aScenarioPrintsAsItIsRead() throws {
+  @Test func `a scenario round-trips through text`() throws {
     let scenario = try Example.scenario(Self.whole)
     #expect(scenario.seed == 21 && scenario.version == 2)
     #expect(scenario.roster.nodes == ["n1", "n2", "n3", "n4"])
@@ -66,7 +75,7 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
     #expect(lines[10] == "at 4s partition n1 west | n2 n3 n4 east")
   }
 
-  @Test func withoutNodesAndClientsASystemHasThoseOfItsCard() throws {
+  @Test func `nodes and clients default to those in the system's description`() throws {
     #expect(
       try Example.scenario("system heartbeat-failover").roster
         == Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "c", near: "n2")]))
@@ -76,22 +85,23 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
         == Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "w", near: "n3")]))
   }
 
-  @Test func everyIsWrittenOutUpToItsEnd() throws {
-    let head = "system heartbeat-failover\n"
+  @Test func `an every line expands to one command per interval, including the last`() throws {
+    let systemLine = "system heartbeat-failover\n"
     func times(_ line: String) throws -> [Position] {
-      try Example.scenario(head + line).script.map(\.position)
+      try Example.scenario(systemLine + line).script.map(\.position)
     }
     #expect(try times("every 500ms until 2s crash n1") == [at(500), at(1_000), at(1_500), at(2_000)])
     #expect(try times("every 500ms from 0s until 1s crash n1") == [at(0), at(500), at(1_000)])
-    let tooMany = "2:1: this line takes the run over its limit of 10000 commands"
-    #expect(refusal(head + "every 1us until 1d heal").contains(tooMany))
-    #expect(refusal(head + "every 500ms heal").hasPrefix("2:13: expected until and a time"))
-    #expect(refusal(head + "every 0s until 1s heal") == "2:7: an interval must be longer than 0s")
-    #expect(refusal(head + "every 1s from 3s until 2s heal") == "2:24: this ends before it begins, at 3s")
+    let limitMessage = "2:1: this line takes the run over its limit of 10000 commands"
+    #expect(refusal(systemLine + "every 1us until 1d heal").contains(limitMessage))
+    #expect(refusal(systemLine + "every 500ms heal").hasPrefix("2:13: expected until and a time"))
+    #expect(refusal(systemLine + "every 0s until 1s heal") == "2:7: an interval must be longer than 0s")
+    #expect(
+      refusal(systemLine + "every 1s from 3s until 2s heal") == "2:24: this ends before it begins, at 3s")
     #expect(try times("every 1us until 10000us heal").count == 10_000)
   }
 
-  @Test func aGroupIsWrittenOut() throws {
+  @Test func `a command on a group expands to one command per member`() throws {
     let scenario = try Example.scenario("system heartbeat-failover\nrack R n1 n3\n4s crash R\nlink R-n2 5ms")
     #expect(
       ScenarioText.print(scenario).suffix(4) == [
@@ -144,31 +154,32 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
       "system heartbeat-failover\nset rule none",
       "2:10: expected a value of rule: alone or majority, found \"none\""
     ),
-  ]) func everyRefusalHasItsWording(text: String, message: String) {
+  ]) func `each syntax error has its own message`(text: String, message: String) {
     #expect(refusal(text) == message)
   }
 
-  @Test func anUnknownStatementNamesTheNearest() {
+  @Test func `an unknown statement suggests the closest match`() {
     let message = refusal("system heartbeat-failover\nclinet w near n1")
     #expect(message.hasPrefix("2:1: expected a statement or a command (system, seed, nodes, client"))
     #expect(message.hasSuffix("found \"clinet\"; did you mean \"client\"?"))
   }
 
-  @Test func limitsHaveTheirOwnMessages() throws {
-    let head = "system heartbeat-failover\n"
+  @Test func `each size limit has its own message`() throws {
+    let systemLine = "system heartbeat-failover\n"
     let nodes = (1...201).map { "n\($0)" }.joined(separator: " ")
-    #expect(refusal(head + "nodes \(nodes)") == "2:899: a run can have at most 200 nodes")
+    #expect(refusal(systemLine + "nodes \(nodes)") == "2:899: a run can have at most 200 nodes")
     let clients = (1...51).map { "client w\($0) near n1" }.joined(separator: "\n")
-    #expect(refusal(head + clients) == "52:8: a run can have at most 50 clients")
+    #expect(refusal(systemLine + clients) == "52:8: a run can have at most 50 clients")
     let name = String(repeating: "x", count: 33)
-    #expect(refusal(head + "nodes \(name)") == "2:7: names can have up to 32 characters, found \"\(name)\"")
+    #expect(
+      refusal(systemLine + "nodes \(name)") == "2:7: names can have up to 32 characters, found \"\(name)\"")
     let heals = String(repeating: "heal\n", count: 10_001)
     #expect(
-      refusal(head + heals)
+      refusal(systemLine + heals)
         == "10002:1: this line takes the run over its limit of 10000 commands")
   }
 
-  @Test func linesKeepTheNumbersOfTheirFile() {
+  @Test func `errors use the line numbers of the enclosing file`() {
     var reader = ScenarioReader(systems: Example.systems)
     let message = Example.refusal { () throws(Diagnostic) in
       try reader.read("system heartbeat-failover", line: 20)
@@ -182,11 +193,12 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
   private func read(_ text: String) throws(Diagnostic) -> Script {
     try ScriptText.read(text.split(separator: "\n").map(String.init), text: Example.text)
   }
+
   private func refusal(_ text: String) -> String {
     Example.refusal { () throws(Diagnostic) in try read(text) }
   }
 
-  @Test func aScriptIsSortedByTimeAndPrintsAsItIsRead() throws {
+  @Test func `a script is sorted by time and round-trips through text`() throws {
     let script = try read("# a plan\nat 5s heal\n4s crash n1\nuntil 12s\n4s/2 thaw n2\n4s restart n1")
     #expect(script.until == at(12_000))
     let lines = ["4s/2 thaw n2", "4s crash n1", "4s restart n1", "5s heal", "until 12s"]
@@ -203,7 +215,7 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
     ("until 4s\nuntil 5s", "2:1: until appears twice"),
     ("5s heal\nuntil 4s", "1:1: 5s is after the end, until 4s"),
     ("at at heal", "1:4: expected a time in the run such as 4s or 4s/2, found \"at\""),
-  ]) func refusalsSayWhatAScriptIs(text: String, message: String) {
+  ]) func `errors explain what a script can contain`(text: String, message: String) {
     #expect(refusal(text).hasPrefix(message))
   }
 }

@@ -8,7 +8,7 @@ import Testing
   let heal = Command.fault(.heal)
   let restart = Command.fault(.restart(NodeID(0)))
 
-  @Test func actingInThePastCutsTheFutureAndOneUndoBringsItBack() {
+  @Test func `a command in the past replaces the future, and one undo restores it`() {
     var branches = Branches()
     branches.submit(crash, at: at(4_000))
     branches.submit(restart, at: at(6_000))
@@ -27,24 +27,24 @@ import Testing
     #expect(branches.redo() == nil)
   }
 
-  @Test func undoGoesBackToTheStartAndRedoToTheEnd() {
+  @Test func `undo goes all the way back to the start, and redo to the end`() {
     var branches = Branches()
     let commands = [crash, restart, heal]
     for (index, command) in commands.enumerated() { branches.submit(command, at: at(Int64(index) * 1_000)) }
-    let all = branches
+    let fullHistory = branches
     #expect(
       [branches.undo(), branches.undo(), branches.undo(), branches.undo()] == [
         at(2_000), at(1_000), at(0), nil,
       ])
     #expect(branches.commands == [] && branches.end == .start && !branches.canUndo)
     while branches.redo() != nil {}
-    #expect(branches == all)
+    #expect(branches == fullHistory)
     _ = branches.undo()
     branches.submit(crash, at: at(8_000))
     #expect(!branches.canRedo)
   }
 
-  @Test func aLineAtTheSameInstantIsTheLaterOneUnlessItCountsFewerEvents() {
+  @Test func `a command at the same instant goes last unless it has a lower event count`() {
     #expect(!at(4_000).isPast(of: at(4_000)))
     #expect(!at(4_000, 2).isPast(of: at(4_000)))
     #expect(!at(4_000).isPast(of: at(4_000, 2)))
@@ -59,7 +59,7 @@ import Testing
     #expect(branches.commands.map(\.content) == [crash, heal])
   }
 
-  @Test func playingAgainOverThePastChangesNothing() {
+  @Test func `replaying the past doesn't move the end`() {
     var branches = Branches()
     branches.reach(at(9_000))
     branches.reach(at(4_000))
@@ -68,24 +68,24 @@ import Testing
     #expect(branches.end == at(9_000))
   }
 
-  @Test func aThousandRandomActionsComeBackOneByOne() {
+  @Test func `random commands can be undone and redone one by one`() {
     var random = Random(seed: 3, stream: "branches")
     for _ in 0..<50 {
       var branches = Branches()
-      var past = [branches]
+      var states = [branches]
       for _ in 0..<20 {
         branches.submit(crash, at: at(random.below(10)))
-        past.append(branches)
+        states.append(branches)
       }
       #expect(
         zip(branches.commands, branches.commands.dropFirst()).allSatisfy {
           !$1.position.isPast(of: $0.position)
         })
-      for expected in past.dropLast().reversed() {
+      for expected in states.dropLast().reversed() {
         #expect(branches.undo() != nil)
         #expect(branches.commands == expected.commands && branches.end == expected.end)
       }
-      for expected in past.dropFirst() {
+      for expected in states.dropFirst() {
         #expect(branches.redo() != nil)
         #expect(branches.commands == expected.commands && branches.end == expected.end)
       }

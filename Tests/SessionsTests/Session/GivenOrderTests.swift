@@ -4,72 +4,74 @@ import Sessions
 import Systems
 import Testing
 
-/// An order that somebody gives to the clients' operations, and the checker that searches for one.
+/// Tests checking a learner's proposed order of operations, and compares it with the linearizability checker.
 @Suite struct GivenOrderTests {
-  /// Three replicas, each with a client that takes its time.
+  /// Runs `lines` on three replicas, each of which has a client with a long timeout.
   private func play(_ lines: [String], seed: UInt64 = 1, until end: String = "9s") throws -> any World {
     var reader = ScenarioReader(systems: .netsplit)
-    let head =
+    let preamble =
       ["system register-3", "seed \(seed)", "nodes n1 n2 n3"]
       + ["kim near n3", "lee near n1", "sam near n2"].map { "client \($0) timeout 9s" } + ["link all 500ms"]
-    for (index, text) in (head + lines).enumerated() { try reader.read(text, line: index + 1) }
+    for (index, text) in (preamble + lines).enumerated() { try reader.read(text, line: index + 1) }
     let run = try Run(
       name: "test", scenario: reader.finish(), branches: Branches(end: try Position(parsing: end)))
     return Playback(playing: run).world
   }
+
   private func given(_ text: String) throws -> GivenOrder {
     var reader = try TokenReader(text)
     return try GivenOrder(&reader)
   }
-  /// Two writes at once, then a read of the one that was asked for first.
+
+  /// Two concurrent writes, followed by a read that returns the value of the one invoked first.
   private static let atOnce = [
     "1s op kim write dose 5", "1400ms op lee write dose 10", "4s op sam read dose",
   ]
 
-  @Test func `of two writes at once either may have been the first, and the read says which`() throws {
-    let judge = OrderJudge(try play(Self.atOnce))
-    #expect(judge.flaw(of: try given("b a c")) == nil)
-    #expect(judge.flaw(of: try given("2 1 3")) == nil, "numbers name the operations as well")
-    #expect(judge.flaw(of: try given("a b c")) == .unread(2, value: .text("10")))
-    #expect(judge.steps(of: [1, 0]).values == [.text("10"), .text("5")])
+  @Test func `a later read determines the order of two concurrent writes`() throws {
+    let checker = OrderJudge(try play(Self.atOnce))
+    #expect(checker.flaw(of: try given("b a c")) == nil)
+    #expect(checker.flaw(of: try given("2 1 3")) == nil, "operations can also be identified by number")
+    #expect(checker.flaw(of: try given("a b c")) == .unread(2, value: .text("10")))
+    #expect(checker.steps(of: [1, 0]).values == [.text("10"), .text("5")])
   }
 
-  @Test func `an operation that had ended comes before one that was asked for later`() throws {
-    let judge = OrderJudge(try play(Self.atOnce))
-    #expect(judge.flaw(of: try given("c b a")) == .reversed(first: 1, second: 2))
-    #expect(judge.flaw(of: try given("b a")) == .missing(2))
-    #expect(judge.flaw(of: try given("b a c g")) == .unknown(6))
+  @Test func `an operation that completed must precede one invoked later`() throws {
+    let checker = OrderJudge(try play(Self.atOnce))
+    #expect(checker.flaw(of: try given("c b a")) == .reversed(first: 1, second: 2))
+    #expect(checker.flaw(of: try given("b a")) == .missing(2))
+    #expect(checker.flaw(of: try given("b a c g")) == .unknown(6))
   }
 
-  @Test func `a write without an answer may have taken effect, or not`() throws {
+  @Test func `a write with no response may or may not have taken effect`() throws {
     let lines = ["1s op kim write dose 5", "4s op lee write dose 10", "4100ms cut n1>lee"]
-    let unread = OrderJudge(try play(lines))
-    #expect(unread.flaw(of: try given("a")) == nil)
-    #expect(unread.flaw(of: try given("a b")) == nil)
-    let read = OrderJudge(try play(lines + ["6s op sam read dose"]))
-    #expect(read.flaw(of: try given("a b c")) == nil)
-    #expect(read.flaw(of: try given("a c")) == .unread(2, value: .text("5")))
+    let withoutRead = OrderJudge(try play(lines))
+    #expect(withoutRead.flaw(of: try given("a")) == nil)
+    #expect(withoutRead.flaw(of: try given("a b")) == nil)
+    let withRead = OrderJudge(try play(lines + ["6s op sam read dose"]))
+    #expect(withRead.flaw(of: try given("a b c")) == nil)
+    #expect(withRead.flaw(of: try given("a c")) == .unread(2, value: .text("5")))
   }
 
-  @Test func `an operation has no room if only the others have an order`() throws {
+  @Test func `an operation is impossible if the history is only linearizable without it`() throws {
     let lines = [
       "set mode local", "1s op kim write dose 5", "3s op lee write dose 10",
       "3100ms partition n1 n3 | n2 sam",
       "5s op kim read dose", "7s op sam read dose",
     ]
-    let judge = OrderJudge(try play(lines))
-    #expect(judge.flaw(of: try given("impossible d")) == nil)
-    #expect(judge.flaw(of: try given("impossible c")) == .stillImpossible(without: 2))
+    let checker = OrderJudge(try play(lines))
+    #expect(checker.flaw(of: try given("impossible d")) == nil)
+    #expect(checker.flaw(of: try given("impossible c")) == .stillImpossible(without: 2))
     #expect(OrderJudge(try play(Self.atOnce)).flaw(of: try given("impossible c")) == .possible)
   }
 
-  /// All orders of all subsets that have at least the answered operations.
-  private func orders(_ rest: [Int], from order: [Int] = []) -> [[Int]] {
-    [order] + rest.flatMap { next in orders(rest.filter { $0 != next }, from: order + [next]) }
+  /// Returns every permutation of every subset of `operations`, each appended to `order`.
+  private func orders(_ operations: [Int], from order: [Int] = []) -> [[Int]] {
+    [order] + operations.flatMap { next in orders(operations.filter { $0 != next }, from: order + [next]) }
   }
 
   @Test(arguments: [UInt64(1), 2, 3, 4, 5, 6])
-  func `there is a right order exactly when the checker finds one`(_ seed: UInt64) throws {
+  func `a valid order exists if and only if the checker finds one`(_ seed: UInt64) throws {
     var random = Random(seed: seed, stream: "orders")
     var verdicts: Set<Verdict> = []
     for _ in 0..<8 {
@@ -83,10 +85,12 @@ import Testing
       }
       lines.append("2s partition n1 n3 | n2 sam")
       let world = try play(lines, seed: seed)
-      let judge = OrderJudge(world)
+      let checker = OrderJudge(world)
       let verdict = Linearizability.check(world.history, of: world).1.verdict
-      let found = orders(Array(judge.operations.indices)).contains { judge.flaw(of: .order($0)) == nil }
-      #expect(found == (verdict == .ok), "\(lines)")
+      let hasValidOrder = orders(Array(checker.operations.indices)).contains {
+        checker.flaw(of: .order($0)) == nil
+      }
+      #expect(hasValidOrder == (verdict == .ok), "\(lines)")
       verdicts.insert(verdict)
     }
     #expect(verdicts.contains(.ok))
@@ -95,14 +99,14 @@ import Testing
   @Test(arguments: [
     "label n1 3 n2 5 before", "order b a c", "order impossible ab", "snapshot n1 3 n2 5 n3 1",
   ])
-  func `a claim reads back what it prints`(_ text: String) throws {
+  func `a claim round-trips through text`(_ text: String) throws {
     var reader = try TokenReader(text)
     #expect(try Claim(&reader).text == text)
     #expect(reader.isAtEnd)
   }
 
   @Test(arguments: ["order b a b", "order 0", "order B", "order impossible", "snapshot n1", "say a"])
-  func `a claim that cannot be is refused`(_ text: String) throws {
+  func `malformed claims are rejected`(_ text: String) throws {
     var reader = try TokenReader(text)
     #expect(throws: Diagnostic.self) { try Claim(&reader) }
   }

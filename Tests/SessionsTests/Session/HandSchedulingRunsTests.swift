@@ -3,7 +3,7 @@ import Testing
 
 @testable import Sessions
 
-/// One seed, two orders of delivery.
+/// Tests sessions in which the user chooses the order of message delivery.
 @Suite struct HandSchedulingRunsTests {
   private static func session() throws -> Session {
     Session(
@@ -18,48 +18,51 @@ import Testing
         at 100ms op d write greeting "lamp"
         """, of: "replicated-kv"))
   }
-  /// Plays by hand: whenever messages wait, the one that `choose` names, until none is left.
+
+  /// Repeatedly delivers the waiting message that `choose` picks, until none are left.
   private static func play(_ choose: ([MessageView]) -> MessageView) throws -> Session {
     var session = try session()
     session.advance(by: .milliseconds(300))
     for _ in 0..<200 {
-      let waiting = session.world.flights.filter(\.isReady)
-      guard !waiting.isEmpty else { break }
-      try session.submit(.fault(.deliver(choose(waiting).name)))
+      let waitingMessages = session.world.flights.filter(\.isReady)
+      guard !waitingMessages.isEmpty else { break }
+      try session.submit(.fault(.deliver(choose(waitingMessages).name)))
       session.advance(by: .milliseconds(50))
     }
     return session
   }
+
   private static func values(_ session: Session) -> [Value?] {
     session.world.nodes.prefix(3).map { $0.inspection?["values"] }
   }
 
-  @Test func `the two orders of two writes end differently, and each is replayed to the bit`() throws {
+  @Test func `delivery order changes the outcome, and each order replays exactly`() throws {
     let choices: [([MessageView]) -> MessageView] = [{ $0[0] }, { $0[$0.count - 1] }]
-    let oldest = try Self.play(choices[0])
-    let newest = try Self.play(choices[1])
+    let oldestFirst = try Self.play(choices[0])
+    let newestFirst = try Self.play(choices[1])
     #expect(
-      Self.values(oldest) != Self.values(newest), "\(Self.values(oldest)) \(Self.values(newest))")
-    #expect(oldest.world.digest != newest.world.digest)
-    for (session, choice) in zip([oldest, newest], choices) {
-      let again = Playback(playing: session.run)
-      #expect(again.world.digest == session.world.digest)
+      Self.values(oldestFirst) != Self.values(newestFirst),
+      "\(Self.values(oldestFirst)) \(Self.values(newestFirst))")
+    #expect(oldestFirst.world.digest != newestFirst.world.digest)
+    for (session, choice) in zip([oldestFirst, newestFirst], choices) {
+      let replay = Playback(playing: session.run)
+      #expect(replay.world.digest == session.world.digest)
       #expect(try Self.play(choice).world.digest == session.world.digest)
     }
   }
 
-  @Test func `a delivery by hand is undone and done again`() throws {
+  @Test func `a manual delivery can be undone and redone`() throws {
     var session = try Self.session()
     session.advance(by: .milliseconds(300))
-    let waiting = session.world.flights.filter(\.isReady).map(\.name)
+    let waitingMessages = session.world.flights.filter(\.isReady).map(\.name)
     let digest = session.world.digest
-    try session.submit(.fault(.deliver(waiting[0])))
+    try session.submit(.fault(.deliver(waitingMessages[0])))
     session.advance(by: .zero)
-    #expect(session.world.flights.filter(\.isReady).map(\.name) != waiting)
-    let undone = session.undo()
-    #expect(undone && session.world.flights.filter(\.isReady).map(\.name) == waiting)
+    #expect(session.world.flights.filter(\.isReady).map(\.name) != waitingMessages)
+    let didUndo = session.undo()
+    #expect(didUndo && session.world.flights.filter(\.isReady).map(\.name) == waitingMessages)
     #expect(session.world.digest == digest)
-    let redone = session.redo()
-    #expect(redone && session.world.flights.filter(\.isReady).map(\.name) != waiting)
+    let didRedo = session.redo()
+    #expect(didRedo && session.world.flights.filter(\.isReady).map(\.name) != waitingMessages)
   }
 }

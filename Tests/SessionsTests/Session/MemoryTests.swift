@@ -4,35 +4,42 @@ import Sampling
 @testable import Engine
 @testable import Sessions
 
-/// A node that keeps a list of `size` numbers each millisecond, and never forgets one.
+/// A system whose only node stores another list of `size` numbers every millisecond and never frees any.
 private struct Hoard: System {
   var size = 10
+
   static let description = SystemDescription(
     name: "hoard", version: 1, title: "", summary: "", sources: [], leftOut: "", shape: .row, nodes: ["n1"])
+
   static let parameters: [Parameter<Hoard>] = [.count("size", \.size, 0...10_000, "how much it keeps")]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Keeper {
     Keeper(list: Array(repeating: 7, count: size))
   }
+
   func adjust(_ node: inout Keeper) { node.list = Array(repeating: 7, count: size) }
 
   struct Keeper: Node {
     typealias Request = Never
     enum Message: String, CaseIterable, NamedKinds { case none }
     enum Timer: String, CaseIterable, NamedKinds { case tick }
-    /// One list that is kept many times takes the memory of the test only once.
+    /// Every element of `lists` shares this storage, so the test itself uses little memory.
     var list: [Int]
     var lists: [[Int]] = []
+
     static let fields: [NodeField<Keeper>] = [
       NodeField("lists", .int, "how many it has") { .int($0.lists.count) }
     ]
+
     mutating func start(_ io: inout Effects<Self>) { io.setTimer(.tick, after: .milliseconds(1)) }
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {}
+
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       lists.append(list)
       io.setTimer(.tick, after: .milliseconds(1))
     }
   }
+
   static func scenario(size: Int) -> Scenario {
     let entry = SystemEntry(Hoard.self)
     let setting = Timed(Position.start, Command.set(parameter: "size", to: .int(size)))
@@ -41,13 +48,13 @@ private struct Hoard: System {
 }
 
 @Suite struct MemoryTests {
-  private func played(size: Int, for length: Duration) -> any World {
+  private func played(size: Int, for duration: Duration) -> any World {
     var playback = Playback(Hoard.scenario(size: size))
-    playback.run([], to: Position(.zero + length))
+    playback.run([], to: Position(.zero + duration))
     return playback.world
   }
 
-  @Test func `a run that grows without end stops, names the parameter, and takes no more commands`() throws {
+  @Test func `a run with unbounded growth stops, names the setting, and rejects commands`() throws {
     var world = played(size: 1_500, for: .seconds(60))
     let reason = try #require(world.stopReason)
     #expect(
@@ -59,12 +66,12 @@ private struct Hoard: System {
   }
 
   @Test func `node state counts several times, since snapshots copy it`() {
-    // 68 MB at the first measurement: well below the limit once, but not with its copies.
+    // The state is 68 MB when first measured, which only exceeds the limit once copies are counted.
     let world = played(size: 512, for: .seconds(17))
     #expect(world.stateBytes < MemoryUse.most / 2 && world.stopReason != nil)
   }
 
-  @Test func `what dictionaries and sets hold is counted`() {
+  @Test func `the contents of dictionaries and sets count toward memory use`() {
     let list = Array(repeating: 0, count: 1_000)
     #expect(bytesOutside(of: [1: list, 2: list]) > 16_000)
     #expect(bytesOutside(of: Set([list])) > 8_000)
@@ -74,22 +81,26 @@ private struct Hoard: System {
     (340_500, "340 ms"), (118_251_604, "1 min 58 s"), (3_600_000_001, "1 h"), (18_125_000_000, "5 h 2 min"),
     (90_061_000_000, "1 d 1 h"),
   ])
-  func `the time of the stop is readable`(microseconds: Int, text: String) {
+  func `the stop time is rounded for readability`(microseconds: Int, text: String) {
     let error = CommandError.runTooLarge(since: Instant(microseconds: Int64(microseconds)), usual: [])
     #expect(error.sentence(in: Hoard.scenario(size: 1).roster).contains("after \(text),"))
   }
 
-  @Test func `it stops at the same event, however its time is cut into pieces`() {
-    let whole = played(size: 1_500, for: .seconds(60))
-    var pieces = Playback(Hoard.scenario(size: 1_500))
+  @Test func `a run stops at the same event no matter how it's batched`() {
+    let unbatchedWorld = played(size: 1_500, for: .seconds(60))
+    var playback = Playback(Hoard.scenario(size: 1_500))
     for second in 1...60 {
-      var next = 0
-      while !pieces.run([], to: Position(Instant.zero + .seconds(second)), mostEvents: next) { next += 777 }
+      var eventLimit = 0
+      while !playback.run([], to: Position(Instant.zero + .seconds(second)), mostEvents: eventLimit) {
+        eventLimit += 777
+      }
     }
-    #expect(pieces.world.eventCount == whole.eventCount && pieces.world.digest == whole.digest)
+    #expect(
+      playback.world.eventCount == unbatchedWorld.eventCount && playback.world.digest == unbatchedWorld.digest
+    )
   }
 
-  @Test(.long) func `snapshots that weigh much lie further apart, and time goes back as before`() {
+  @Test(.long) func `large snapshots are thinned out, and seeking still works`() {
     var session = Session(Hoard.scenario(size: 36))
     session.advance(by: .seconds(100))
     #expect(session.world.stopReason == nil && session.world.stateBytes > 25_000_000)

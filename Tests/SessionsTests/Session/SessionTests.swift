@@ -10,166 +10,170 @@ import Wording
   private func session(_ text: String = Scripts.heartbeat) throws -> Session {
     Session(try Scripts.scenario(text), observer: Witness())
   }
+
   private func submit(_ line: String, to session: inout Session) throws {
     try session.submit(session.text.parse(line))
   }
 
-  @Test func aRunPlayedTwiceHasTheSameDigest() throws {
+  @Test func `running the same scenario twice gives the same digest`() throws {
     let run = Run(
       name: "a", scenario: try Scripts.scenario(Scripts.heartbeat), branches: Branches(end: at(5_000)))
-    let first = Playback(playing: run).world
-    #expect(portrait(Playback(playing: run).world) == portrait(first))
-    var other = run
-    other.scenario.seed = 22
-    #expect(Playback(playing: other).world.digest != first.digest)
+    let world = Playback(playing: run).world
+    #expect(portrait(Playback(playing: run).world) == portrait(world))
+    var reseededRun = run
+    reseededRun.scenario.seed = 22
+    #expect(Playback(playing: reseededRun).world.digest != world.digest)
   }
 
   @Test(.long, arguments: [Scripts.heartbeat, Scripts.busy])
-  func seekingFromAnywhereShowsWhatAFreshRunShows(_ text: String) throws {
+  func `seeking from any point gives the same state as a fresh run`(_ text: String) throws {
     var session = try session(text)
     session.advance(by: .seconds(3))
     var random = Random(seed: 1, stream: "seek")
     for _ in 0..<30 {
       let instant = Instant(microseconds: random.below(31) * 100_000)
       session.seek(to: instant)
-      var fresh = Playback(session.scenario)
-      fresh.run([], to: Position(instant))
-      #expect(portrait(session.world) == portrait(fresh.world), "\((instant - .zero).text)")
+      var freshPlayback = Playback(session.scenario)
+      freshPlayback.run([], to: Position(instant))
+      #expect(portrait(session.world) == portrait(freshPlayback.world), "\((instant - .zero).text)")
     }
     session.seek(to: Instant.zero + .seconds(60))
-    #expect(session.now == Instant.zero + .seconds(3), "the live edge comes first")
+    #expect(session.now == Instant.zero + .seconds(3), "seeking stops at the latest moment")
   }
 
   @Test(.long, arguments: [Scripts.heartbeat, Scripts.busy])
-  func steppingAndSteppingBackAreInverseAtEveryPlace(_ text: String) throws {
+  func `stepping back reverses a step at every position`(_ text: String) throws {
     var session = try session(text)
-    var past = [portrait(session.world)]
+    var states = [portrait(session.world)]
     while session.now < Instant.zero + .milliseconds(text == Scripts.busy ? 900 : 3_000), session.step() {
-      past.append(portrait(session.world))
-      if past.count % 10 == 0 {
+      states.append(portrait(session.world))
+      if states.count % 10 == 0 {
         #expect(session.stepBack() == true)
-        #expect(portrait(session.world) == past[past.count - 2])
+        #expect(portrait(session.world) == states[states.count - 2])
         #expect(session.step() == true)
-        #expect(portrait(session.world) == past[past.count - 1])
+        #expect(portrait(session.world) == states[states.count - 1])
       }
     }
-    #expect(past.count > 60)
-    for expected in past.dropLast().reversed() {
+    #expect(states.count > 60)
+    for expected in states.dropLast().reversed() {
       #expect(session.stepBack() == true)
       guard portrait(session.world) == expected else {
-        Issue.record("not the place before event \(session.world.eventCount)")
+        Issue.record("wrong state after stepping back to event \(session.world.eventCount)")
         return
       }
     }
     #expect(session.stepBack() == false, "there is nothing before the start")
-    for expected in past.dropFirst() {
+    for expected in states.dropFirst() {
       #expect(session.step() == true)
       guard portrait(session.world) == expected else {
-        Issue.record("not the place after event \(session.world.eventCount)")
+        Issue.record("wrong state after stepping forward to event \(session.world.eventCount)")
         return
       }
     }
   }
 
-  @Test func aStepStopsWhereACommandComesInBothDirections() throws {
+  @Test func `stepping stops at commands in both directions`() throws {
     var session = Session(
       try Scripts.scenario("seed 1\n1s crash n3\n1500ms op user write cart book", of: "replicated-kv"),
       observer: Witness())
-    var seen: [Instant] = []
-    while session.now < Instant.zero + .milliseconds(1_600), session.step() { seen.append(session.now) }
-    #expect(seen.starts(with: [1_000_000, 1_500_000].map(Instant.init(microseconds:))), "\(seen)")
-    var back: [Instant] = []
-    while session.stepBack() { back.append(session.now) }
-    #expect(back == seen.dropLast().reversed() + [.zero], "\(back)")
+    var forwardTimes: [Instant] = []
+    while session.now < Instant.zero + .milliseconds(1_600), session.step() {
+      forwardTimes.append(session.now)
+    }
+    #expect(
+      forwardTimes.starts(with: [1_000_000, 1_500_000].map(Instant.init(microseconds:))), "\(forwardTimes)")
+    var backwardTimes: [Instant] = []
+    while session.stepBack() { backwardTimes.append(session.now) }
+    #expect(backwardTimes == forwardTimes.dropLast().reversed() + [.zero], "\(backwardTimes)")
   }
 
-  @Test func steppingBackStopsAtTheStartAlsoAfterAnUndo() throws {
+  @Test func `stepping back stops at the start, even after an undo`() throws {
     var session = try session()
-    let start = portrait(session.world)
+    let initialState = portrait(session.world)
     try submit("op west write a b", to: &session)
     session.advance(by: .milliseconds(300))
     #expect(session.undo() == true)
     _ = session.step()
     while session.stepBack() {}
-    #expect(portrait(session.world) == start)
+    #expect(portrait(session.world) == initialState)
     session.observe(with: Witness())
     while session.stepBack() {}
-    #expect(portrait(session.world) == start)
+    #expect(portrait(session.world) == initialState)
   }
 
-  @Test func aCommandAtTheStartIsThereAgainAfterSteppingBackAndSeeking() throws {
+  @Test func `a command at the start survives stepping back and seeking`() throws {
     var session = try session()
     try submit("crash n3", to: &session)
-    let place = portrait(session.world)
+    let state = portrait(session.world)
     _ = session.step()
     #expect(session.stepBack() == true)
-    #expect(portrait(session.world) == place)
+    #expect(portrait(session.world) == state)
     session.advance(by: .seconds(1))
     session.seek(to: .zero)
-    #expect(portrait(session.world) == place)
+    #expect(portrait(session.world) == state)
     #expect(session.world.nodes[2].condition == .down)
   }
 
-  @Test func actingInThePastForksAndOneUndoBringsTheOldFutureBack() throws {
+  @Test func `a command in the past forks the run, and one undo restores the old branch`() throws {
     var session = try session()
     session.advance(by: .seconds(2))
     try submit("crash n2", to: &session)
     session.advance(by: .seconds(1))
     try submit("restart n2", to: &session)
     session.advance(by: .seconds(2))
-    let future = portrait(session.world)
-    let run = session.run
+    let originalEndState = portrait(session.world)
+    let originalRun = session.run
     session.seek(to: Instant.zero + .milliseconds(2_500))
     #expect(!session.isAtEdge)
     try submit("crash n3", to: &session)
     #expect(session.isAtEdge && session.run.commands.count == 2)
     session.advance(by: .seconds(4))
-    let other = portrait(session.world)
-    let fork = session.run
+    let forkEndState = portrait(session.world)
+    let forkedRun = session.run
     #expect(session.undo() == true)
-    #expect(session.run.commands == run.commands && session.run.end == run.end)
+    #expect(session.run.commands == originalRun.commands && session.run.end == originalRun.end)
     #expect(
-      session.now == Instant.zero + .milliseconds(2_500), "the world is shown as it was before the action")
+      session.now == Instant.zero + .milliseconds(2_500), "the playhead is where the command was undone")
     session.seek(to: session.end)
-    #expect(portrait(session.world) == future)
+    #expect(portrait(session.world) == originalEndState)
     #expect(session.redo() == true)
-    #expect(session.run == fork)
+    #expect(session.run == forkedRun)
     session.seek(to: session.end)
-    #expect(portrait(session.world) == other)
+    #expect(portrait(session.world) == forkEndState)
   }
 
-  @Test func aBookmarkIsTheRunUpToThePlayheadAndReplaysWithARuleChanged() throws {
+  @Test func `a bookmark ends at the playhead and can be replayed with another setting`() throws {
     var session = try session()
     session.advance(by: .seconds(3))
     try submit("op west write cart late", to: &session)
     session.advance(by: .seconds(1))
-    let edge = portrait(session.world)
+    let endState = portrait(session.world)
     session.bookmark("alone")
     session.seek(to: Instant.zero + .seconds(2))
     session.bookmark("early")
     let alone = try #require(session.bookmark(named: "alone"))
     let early = try #require(session.bookmark(named: "early"))
-    #expect(portrait(Playback(playing: alone).world) == edge)
+    #expect(portrait(Playback(playing: alone).world) == endState)
     #expect(early.commands == [] && early.end.instant == Instant.zero + .seconds(2))
     let rule = try session.text.parse("set rule majority")
     let majority = Session.replay(alone, as: "majority", with: rule)
     #expect(majority.commands == alone.commands && majority.scenario.seed == alone.scenario.seed)
     let world = Playback(playing: majority).world
-    let first = Playback(playing: alone).world
+    let originalWorld = Playback(playing: alone).world
     #expect(world.parameters.first { $0.name == "rule" }?.value == .text("majority"))
-    #expect(world.now == alone.end.instant && world.digest != first.digest)
-    // Once more with the first rule: its setting comes in place of the other.
-    let again = Session.replay(majority, as: "again", with: try session.text.parse("set rule alone"))
-    #expect(again.scenario.script.filter { $0.content == rule } == [])
+    #expect(world.now == alone.end.instant && world.digest != originalWorld.digest)
+    // Switching back to the original rule replaces the setting instead of adding another.
+    let revertedRun = Session.replay(majority, as: "again", with: try session.text.parse("set rule alone"))
+    #expect(revertedRun.scenario.script.filter { $0.content == rule } == [])
   }
 
-  @Test func whatIsOpenedIsShownWholeAndAtItsEndAndCanBeReadBack() throws {
+  @Test func `opening a run replays it to its end and adds it to the recording`() throws {
     var session = try session()
     session.advance(by: .seconds(1))
     session.bookmark("before")
     let text = CommandText(roster: session.scenario.roster)
     let scenario = try Scripts.scenario(Scripts.heartbeat)
-    // Of commands at the start some come before what happens there.
+    // The first command executes partway through the events of the first instant.
     let commands = [
       Timed(at(0, 1), try text.parse("crash n3")), Timed(at(1_000), try text.parse("restart n3")),
       Timed(at(1_200, 1), try text.parse("op west read cart")),
@@ -182,33 +186,35 @@ import Wording
     #expect(session.observer as? Witness == expected.observer as? Witness)
     session.finish()
     let lines = [RecordingText.header] + session.takeLines()
-    let read = try RecordingText.read(lines.joined(separator: "\n") + "\n", systems: .netsplit).recording
-    #expect(read.runs.map(\.name) == ["main", "other"])
-    let kept = try #require(read.bookmarks.first)
+    let recording = try RecordingText.read(lines.joined(separator: "\n") + "\n", systems: .netsplit).recording
+    #expect(recording.runs.map(\.name) == ["main", "other"])
+    let parsedBookmark = try #require(recording.bookmarks.first)
     let bookmark = session.bookmarks[0]
-    #expect(kept.commands == bookmark.commands && kept.end == bookmark.end && read.bookmarks.count == 1)
-    #expect(kept.scenario.script == bookmark.scenario.script)
-    #expect(kept.scenario.roster == bookmark.scenario.roster)
-    #expect(read.runs[1].digest?.bits == expected.world.digest && read.runs[1].commands == commands)
+    #expect(
+      parsedBookmark.commands == bookmark.commands && parsedBookmark.end == bookmark.end
+        && recording.bookmarks.count == 1)
+    #expect(parsedBookmark.scenario.script == bookmark.scenario.script)
+    #expect(parsedBookmark.scenario.roster == bookmark.scenario.roster)
+    #expect(recording.runs[1].digest?.bits == expected.world.digest && recording.runs[1].commands == commands)
   }
 
-  @Test func anObserverSeesEveryEventAndCommandExactlyOnce() throws {
+  @Test func `an observer sees every event and command exactly once`() throws {
     var session = try session()
     session.advance(by: .seconds(1))
     try submit("op west write cart a", to: &session)
     session.advance(by: .seconds(2))
-    let witness = try #require(session.observer as? Witness)
-    #expect(witness.gaps == 0 && witness.events == session.world.eventCount)
-    let commands = (0..<session.world.traceCount).count { session.world.traceKind($0) == .command }
-    #expect(witness.looks == 1 + witness.events + commands)
+    let observer = try #require(session.observer as? Witness)
+    #expect(observer.gaps == 0 && observer.events == session.world.eventCount)
+    let commandCount = (0..<session.world.traceCount).count { session.world.traceKind($0) == .command }
+    #expect(observer.looks == 1 + observer.events + commandCount)
     session.seek(to: Instant.zero + .milliseconds(500))
     session.seek(to: session.end)
-    #expect(session.observer as? Witness == witness, "going back and forth is seen once")
+    #expect(session.observer as? Witness == observer, "seeking back and forth doesn't repeat any events")
     session.observe(with: Witness())
-    #expect(session.observer as? Witness == witness, "one that comes later sees the run from its start")
+    #expect(session.observer as? Witness == observer, "an observer added later sees the whole run")
   }
 
-  @Test func anObserverThatWantsAPauseStopsThePlayAtItsEvent() throws {
+  @Test func `an observer can pause playback at a specific event`() throws {
     var session = Session(try Scripts.scenario(Scripts.heartbeat), observer: Witness(pauseAt: 30))
     #expect(session.advance(by: .milliseconds(100)) == true)
     #expect(session.advance(by: .seconds(10)) == false)
@@ -216,18 +222,18 @@ import Wording
     #expect(session.advance(by: .milliseconds(500)) == true)
   }
 
-  @Test func whereNothingIsLeftToHappenAStepLeavesTimeWhereItIs() throws {
+  @Test func `stepping doesn't advance time when nothing is scheduled`() throws {
     var session = Session(try Scripts.scenario("2s crash n2", of: "ping-stream"))
     while session.step() {}
-    #expect(session.now == Instant.zero + .seconds(2), "the last thing is the crash")
-    let end = portrait(session.world)
+    #expect(session.now == Instant.zero + .seconds(2), "the crash is the last thing scheduled")
+    let endState = portrait(session.world)
     #expect(session.step() == false)
-    #expect(portrait(session.world) == end)
+    #expect(portrait(session.world) == endState)
     #expect(session.stepBack() == true)
     #expect(session.now < Instant.zero + .seconds(1))
   }
 
-  @Test func aRefusedCommandIsNoPartOfTheRun() throws {
+  @Test func `a rejected command leaves the run unchanged`() throws {
     var session = try session()
     _ = session.takeLines()
     let before = portrait(session.world)
@@ -237,11 +243,12 @@ import Wording
   }
 }
 
+/// Tests the ordering of events and commands that happen at the same instant.
 @Suite struct EqualInstantTests {
-  /// n1's heartbeats leave at 200 ms, 400 ms, ..., so that much happens at 1 s.
+  /// n1 sends a heartbeat every 200 ms, so several events coincide at 1 s.
   private let script = "seed 1\n1s crash n3\n1s/1 op west write a first"
 
-  @Test func aScriptsCommandStandsBetweenTheEventsThatItsPlaceSays() throws {
+  @Test func `a scripted command executes after the number of events in its position`() throws {
     let run = Run(name: "a", scenario: try Scripts.scenario(script), branches: Branches(end: at(1_000)))
     let world = Playback(playing: run).world
     let lines = (0..<world.traceCount).map(world.traceLine).filter { $0.time == Instant.zero + .seconds(1) }
@@ -253,44 +260,45 @@ import Wording
   }
 
   @Test(.timeLimit(.minutes(1)))
-  func aPlaceThatCountsMoreEventsThanItsInstantHasIsAfterAllOfThem() throws {
+  func `a position with too high an event count comes after all its instant's events`() throws {
     let text = "seed 1\n1s/99 crash n3\n1050ms/7 crash n2"
     let run = Run(name: "a", scenario: try Scripts.scenario(text), branches: Branches(end: at(1_060, 5)))
     let world = Playback(playing: run).world
     let crashes = (0..<world.traceCount).map(world.traceLine).filter { $0.text.hasPrefix("crash") }
     #expect(crashes.map(\.time.microseconds) == [1_000_000, 1_050_000])
-    let before = (0..<crashes[0].index).map(world.traceLine).last
-    #expect(before?.time == Instant.zero + .seconds(1) && world.now == Instant.zero + .milliseconds(1_060))
+    let previousRecord = (0..<crashes[0].index).map(world.traceLine).last
+    #expect(
+      previousRecord?.time == Instant.zero + .seconds(1) && world.now == Instant.zero + .milliseconds(1_060))
   }
 
-  @Test func whatAPersonDoesAfterAScriptAtTheSameInstantIsReplayedAfterIt() throws {
+  @Test func `a user command replays after a scripted command at the same instant`() throws {
     var session = Session(try Scripts.scenario(script))
     session.advance(by: .seconds(1))
     #expect(session.world.eventsAtNow > 0 && session.world.nodes[2].condition == .down)
     try session.submit(.fault(.restart(NodeID(2))))
-    let played = portrait(session.world)
-    #expect(portrait(Playback(playing: session.run).world) == played)
+    let expectedState = portrait(session.world)
+    #expect(portrait(Playback(playing: session.run).world) == expectedState)
     session.advance(by: .seconds(1))
     session.seek(to: Instant.zero + .seconds(1))
-    #expect(portrait(session.world) == played)
+    #expect(portrait(session.world) == expectedState)
   }
 
-  @Test func commandsAtOneInstantKeepTheirOrderAndUndoTakesTheLast() throws {
+  @Test func `commands at the same instant keep their order, and undo removes the last`() throws {
     var session = Session(try Scripts.scenario("seed 1"))
     session.advance(by: .milliseconds(1_050))
     for line in ["fire n1 heartbeat", "crash n2", "restart n2", "fire n2 promote"] {
       try session.submit(session.text.parse(line))
     }
-    let played = portrait(session.world)
-    #expect(portrait(Playback(playing: session.run).world) == played)
+    let expectedState = portrait(session.world)
+    #expect(portrait(Playback(playing: session.run).world) == expectedState)
     _ = session.step()
-    #expect(session.now == Instant.zero + .milliseconds(1_050), "what was fired happens at the same instant")
+    #expect(session.now == Instant.zero + .milliseconds(1_050), "a fired timer runs at the same instant")
     #expect(session.undo() == true)
     #expect(session.world.nodes[1].condition == .up && session.world.eventsAtNow == 0)
     #expect(session.undo() == true)
     #expect(session.world.nodes[1].condition == .down)
     #expect(session.redo() == true)
     #expect(session.redo() == true)
-    #expect(portrait(session.world) == played)
+    #expect(portrait(session.world) == expectedState)
   }
 }

@@ -6,73 +6,76 @@ import Wording
 
 @testable import Sessions
 
+/// Property tests that drive a session with random actions.
 @Suite struct SessionWalkTests {
   private func walk(_ scenario: Scenario, seed: UInt64, actions: Int) throws {
     var walk = try Walk(scenario, seed: seed)
     for _ in 0..<actions {
       walk.act()
-      let wrong = try walk.fault ?? walk.difference()
-      guard wrong == nil else {
+      let failure = try walk.fault ?? walk.difference()
+      guard failure == nil else {
         Issue.record(
-          "walk \(seed) of \(scenario.system): \(wrong ?? "")\n\(walk.story.joined(separator: "\n"))")
+          "walk \(seed) of \(scenario.system): \(failure ?? "")\n\(walk.story.joined(separator: "\n"))")
         return
       }
     }
   }
 
   @Test(.long, arguments: 0..<24)
-  func everyPlaceThatAWalkReachesIsThatOfAFreshRun(seed: Int) throws {
+  func `every state in a random walk matches a fresh run`(seed: Int) throws {
     try walk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed), actions: 50)
   }
 
   @Test(.long, arguments: 0..<6)
-  func aWalkOverManySnapshotsReachesThePlacesOfAFreshRun(seed: Int) throws {
+  func `a random walk across many snapshots matches a fresh run`(seed: Int) throws {
     try walk(Scripts.scenario(Scripts.busy), seed: UInt64(seed), actions: 50)
   }
 
   @Test(.long, arguments: 0..<6)
-  func everyCutOfTheRecordingOfAWalkIsResumedWhereItWas(seed: Int) throws {
+  func `every prefix of a recording resumes where the session was`(seed: Int) throws {
     var walk = try Walk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed))
     var lines = [RecordingText.header]
-    var states: [(lines: Int, run: Run)] = []
+    var states: [(lineCount: Int, run: Run)] = []
     for _ in 0..<40 {
       walk.act()
       walk.session.noteReached()
       lines += walk.session.takeLines()
       states.append((lines.count, walk.session.run))
     }
-    for (count, run) in states {
-      let read = try RecordingText.read(lines[..<count].joined(separator: "\n") + "\n", systems: .netsplit)
-      let back = try #require(read.recording.runs.last)
-      guard back.commands == run.commands, back.end == run.end, back.scenario == run.scenario else {
+    for (lineCount, run) in states {
+      let result = try RecordingText.read(
+        lines[..<lineCount].joined(separator: "\n") + "\n", systems: .netsplit)
+      let parsedRun = try #require(result.recording.runs.last)
+      guard parsedRun.commands == run.commands, parsedRun.end == run.end, parsedRun.scenario == run.scenario
+      else {
         let text = walk.session.text
         let commands = run.commands.map { "\($0.position.text) \(text.print($0.content))" }
-        let ends = "\(back.end.text) for \(run.end.text), \(commands)"
-        Issue.record("walk \(seed): \(ends)\n\(lines[..<count].joined(separator: "\n"))")
+        let ends = "\(parsedRun.end.text) instead of \(run.end.text), \(commands)"
+        Issue.record("walk \(seed): \(ends)\n\(lines[..<lineCount].joined(separator: "\n"))")
         return
       }
-      var resumed = Session(resuming: back, bookmarks: read.recording.bookmarks)
+      var resumedSession = Session(resuming: parsedRun, bookmarks: result.recording.bookmarks)
       let expected = Playback(playing: run)
-      #expect(portrait(resumed.world) == portrait(expected.world), "walk \(seed), line \(count)")
-      #expect(resumed.takeLines() == [])
-      // Undo goes on where it stopped.
-      while resumed.undo() {}
-      #expect(resumed.run.commands == [])
+      #expect(portrait(resumedSession.world) == portrait(expected.world), "walk \(seed), line \(lineCount)")
+      #expect(resumedSession.takeLines() == [])
+      // The undo history survives resuming.
+      while resumedSession.undo() {}
+      #expect(resumedSession.run.commands == [])
     }
-    // Killed in the middle of a line.
-    let last = try #require(lines.last)
-    for length in 0..<last.utf8.count {
-      let text = (lines.dropLast() + [String(last.prefix(length))]).joined(separator: "\n")
-      let read = try RecordingText.read(text, systems: .netsplit)
+    // Simulate being killed partway through writing a line.
+    let lastLine = try #require(lines.last)
+    for length in 0..<lastLine.utf8.count {
+      let text = (lines.dropLast() + [String(lastLine.prefix(length))]).joined(separator: "\n")
+      let result = try RecordingText.read(text, systems: .netsplit)
       #expect(
-        read.recording
+        result.recording
           == (try RecordingText.read(lines.dropLast().joined(separator: "\n") + "\n", systems: .netsplit))
           .recording)
     }
   }
 
   @Test(arguments: 0..<6)
-  func theRecordingOfAWalkPlaysToItsDigest(seed: Int) throws {
+  func `the recording of a random walk replays to the same digest`(seed: Int) throws {
     var walk = try Walk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed))
     for _ in 0..<40 { walk.act() }
     walk.session.finish()

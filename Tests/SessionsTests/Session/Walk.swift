@@ -3,7 +3,7 @@ import Systems
 
 @testable import Sessions
 
-/// Everything of a world that the rest of the program can see and that decides how it goes on.
+/// Describes all the visible state that determines a world's future, so that tests can compare worlds.
 func portrait(_ world: any World) -> [String] {
   var lines = [
     "\(world.now.microseconds)us, event \(world.eventCount), \(world.eventsAtNow) at now",
@@ -29,25 +29,28 @@ func portrait(_ world: any World) -> [String] {
   return lines
 }
 
-private func portrait(_ flight: MessageView) -> String {
-  let due = flight.due.map { "\($0.microseconds)us" } ?? (flight.isClogged ? "clogged" : "held")
-  return "\(flight.name) \(flight.payload) due \(due), at \(flight.progress)"
+private func portrait(_ message: MessageView) -> String {
+  let due = message.due.map { "\($0.microseconds)us" } ?? (message.isClogged ? "clogged" : "held")
+  return "\(message.name) \(message.payload) due \(due), at \(message.progress)"
 }
 
-/// Counts what it sees, and notices when an event is missed or seen twice.
+/// An observer that counts its calls and detects skipped or out-of-order events.
 struct Witness: Observer, Equatable {
   var looks = 0
   var events = -1
   var gaps = 0
   var pauseAt = -1
+
   mutating func observe(_ world: any World) {
     looks += 1
     if world.eventCount != events, world.eventCount != events + 1 { gaps += 1 }
     events = world.eventCount
   }
+
   var wantsPause: Bool { events == pauseAt }
 }
 
+/// Scenarios shared by the session tests.
 enum Scripts {
   static let heartbeat = """
     seed 21
@@ -58,6 +61,7 @@ enum Scripts {
     2s heal
     2s/2 op west write cart lamp
     """
+
   static let busy = """
     seed 5
     link all 3ms reorder 10%
@@ -73,18 +77,18 @@ enum Scripts {
   }
 }
 
-/// A walk of random actions through a session, with what a plain model of it says.
+/// Performs random actions on a session and checks it against a simple reference model.
 struct Walk {
   let scenario: Scenario
   var session: Session
   var random: Random
-  /// Commands of the present branch, and those that undo and redo bring back, by the model.
+  /// The current branch's commands, according to the model.
   var commands: [Timed<Command>] = []
   var undone: [(commands: [Timed<Command>], end: Position)] = []
   var redone: [(commands: [Timed<Command>], end: Position)] = []
-  /// What was done, for a failure's message.
+  /// The actions so far, for failure messages.
   var story: [String] = []
-  /// What is wrong, nil while all is well.
+  /// A description of the last mismatch with the model, or nil if there hasn't been one.
   var fault: String?
 
   init(_ scenario: Scenario, seed: UInt64) throws {
@@ -92,6 +96,7 @@ struct Walk {
     session = Session(scenario, observer: Witness())
     random = Random(seed: seed, stream: "walk")
   }
+
   mutating func below(_ bound: Int) -> Int { Int(random.below(Int64(bound))) }
 
   mutating func act() {
@@ -111,26 +116,26 @@ struct Walk {
       story.append("advance \(milliseconds)ms")
       session.advance(by: .milliseconds(milliseconds))
     }
-    if session.run.commands != commands { fault = "the commands are not those of the model" }
+    if session.run.commands != commands { fault = "the commands don't match the model" }
   }
 
   private mutating func seek() {
     var instant = Instant(microseconds: random.below(session.end.microseconds + 200_000))
-    // Often to an instant where much happens.
+    // Half the time, round to 100 ms, where many events coincide.
     if below(2) == 0 { instant = Instant(microseconds: instant.microseconds / 100_000 * 100_000) }
     story.append("seek \((instant - .zero).text)")
     session.seek(to: instant)
     if session.now != min(instant, session.end) { fault = "the playhead is at \(session.now)" }
   }
 
-  /// A command that may well be refused.
+  /// Returns a random command, which may not be valid in the current state.
   private mutating func command() -> Command {
     let node = NodeID(below(3))
     let other = NodeID((node.index + 1) % 3)
-    if below(4) == 0, let flight = session.world.flights.first {
+    if below(4) == 0, let message = session.world.flights.first {
       let faults: [Fault] = [
-        .hold(flight.name), .release(flight.name), .drop(flight.name), .deliver(flight.name),
-        .duplicate(flight.name), .corrupt(flight.name),
+        .hold(message.name), .release(message.name), .drop(message.name), .deliver(message.name),
+        .duplicate(message.name), .corrupt(message.name),
       ]
       return .fault(faults[below(faults.count)])
     }
@@ -154,41 +159,45 @@ struct Walk {
       return .set(parameter: "scheduling", to: .text(["automatic", "manual"][below(2)]))
     case 11: return .set(parameter: "rule", to: .text(["alone", "majority"][below(2)]))
     default:
-      let ready = session.world.flights.filter(\.isReady)
-      if !ready.isEmpty { return .fault(.deliver(ready[below(ready.count)].name)) }
+      let deliverableMessages = session.world.flights.filter(\.isReady)
+      if !deliverableMessages.isEmpty {
+        return .fault(.deliver(deliverableMessages[below(deliverableMessages.count)].name))
+      }
       return .call(NodeID(3 + below(2)), [Word("write"), Word("k"), Word("v\(below(100))")])
     }
   }
 
   private mutating func submit() {
     let command = command()
-    let position = session.run.end
-    let before = portrait(session.world)
+    let oldEnd = session.run.end
+    let stateBefore = portrait(session.world)
     story.append("\(session.now.microseconds)us \(session.text.print(command))")
-    do { try session.submit(command) } catch {
+    do {
+      try session.submit(command)
+    } catch {
       story.append("refused")
-      if portrait(session.world) != before { fault = "a refused command changed the world" }
+      if portrait(session.world) != stateBefore { fault = "a refused command changed the world" }
       return
     }
-    guard let place = session.run.commands.last?.position, place.instant == session.now else {
-      fault = "the command is not the last of the run"
+    guard let position = session.run.commands.last?.position, position.instant == session.now else {
+      fault = "the new command isn't the last one in the run"
       return
     }
-    undone.append((commands, position))
+    undone.append((commands, oldEnd))
     redone = []
-    commands = commands.filter { !place.isPast(of: $0.position) } + [Timed(place, command)]
+    commands = commands.filter { !position.isPast(of: $0.position) } + [Timed(position, command)]
   }
 
   private mutating func undo() {
     story.append("undo")
     let end = session.run.end
     guard let last = undone.popLast() else {
-      if session.undo() { fault = "there was something to undo" }
+      if session.undo() { fault = "undo succeeded with nothing to undo" }
       return
     }
     redone.append((commands, end))
     commands = last.commands
-    if !session.undo() { fault = "there was nothing to undo" }
+    if !session.undo() { fault = "undo failed unexpectedly" }
     if session.run.end != last.end { fault = "the end is \(session.run.end.text), not \(last.end.text)" }
   }
 
@@ -196,30 +205,31 @@ struct Walk {
     story.append("redo")
     let end = session.run.end
     guard let last = redone.popLast() else {
-      if session.redo() { fault = "there was something to redo" }
+      if session.redo() { fault = "redo succeeded with nothing to redo" }
       return
     }
     undone.append((commands, end))
     commands = last.commands
-    if !session.redo() { fault = "there was nothing to redo" }
+    if !session.redo() { fault = "redo failed unexpectedly" }
     if session.run.end != last.end { fault = "the end is \(session.run.end.text), not \(last.end.text)" }
   }
 
-  /// The same place of the same branch, played afresh from the start.
+  /// Replays the model's commands from the start up to the session's playhead.
   func fresh() throws -> Playback {
     var playback = Playback(scenario, observer: Witness())
     playback.run(commands, to: Position(session.now, events: session.world.eventsAtNow))
     return playback
   }
-  /// What differs between the session and a fresh run to the same place.
+
+  /// Describes the first difference between the session and a fresh replay, or returns nil if they match.
   func difference() throws -> String? {
-    let fresh = try fresh()
-    let ours = portrait(session.world)
-    let theirs = portrait(fresh.world)
-    if let index = ours.indices.first(where: { $0 >= theirs.count || ours[$0] != theirs[$0] }) {
-      return "\(ours[index]), a fresh run: \(index < theirs.count ? theirs[index] : "-")"
+    let playback = try fresh()
+    let actual = portrait(session.world)
+    let expected = portrait(playback.world)
+    if let index = actual.indices.first(where: { $0 >= expected.count || actual[$0] != expected[$0] }) {
+      return "\(actual[index]), a fresh run: \(index < expected.count ? expected[index] : "-")"
     }
-    if session.observer as? Witness != fresh.observer as? Witness { return "the observer differs" }
+    if session.observer as? Witness != playback.observer as? Witness { return "the observer differs" }
     return nil
   }
 }

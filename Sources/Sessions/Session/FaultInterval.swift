@@ -1,27 +1,32 @@
 import Engine
 
-/// A period in which a node or the network was not as usual, between the commands that began and ended it.
+/// A period during which a fault affected a node or the network.
 package struct FaultInterval: Equatable, Sendable {
-  /// The kinds, with the more important ones last.
+  /// The kinds of fault, in order of increasing severity.
   package enum Kind: Int, Comparable, Sendable {
     case slow, cut, frozen, down
+
     package static func < (a: Kind, b: Kind) -> Bool { a.rawValue < b.rawValue }
   }
+
   package let kind: Kind
-  /// nil for links.
+  /// The affected node, or nil for a network fault.
   package let node: NodeID?
   package let start: Instant
-  /// nil while the period lasts. It can be in the future, such as the end of a freeze.
+  /// When the fault ends, or nil if it's open-ended. This can be in the future, as with a timed freeze.
   package fileprivate(set) var end: Instant?
 }
 
-/// Finds the fault intervals of a run in its commands, which must come in their order.
+/// Derives a run's fault intervals from its fault commands, which must be recorded in execution order.
 struct FaultIntervals: Equatable, Sendable {
   private(set) var all: [FaultInterval] = []
   private var isParted = false
-  /// The directions in which links are cut.
   private var cuts: Set<Direction> = []
-  private struct Direction: Hashable, Sendable { var from: NodeID, to: NodeID }
+
+  private struct Direction: Hashable, Sendable {
+    var from: NodeID
+    var to: NodeID
+  }
 
   mutating func read(_ fault: Fault, at time: Instant, _ roster: Roster) {
     switch fault {
@@ -29,10 +34,14 @@ struct FaultIntervals: Equatable, Sendable {
       end(.frozen, node, at: time)
       begin(.down, node, at: time)
     case .restart(let node): end(.down, node, at: time)
-    case .freeze(let node, let length): begin(.frozen, node, at: time, until: length.map { time + $0 })
+    case .freeze(let node, let duration): begin(.frozen, node, at: time, until: duration.map { time + $0 })
     case .thaw(let node): end(.frozen, node, at: time)
-    case .slow(let node, let times):
-      if times == 1 { end(.slow, node, at: time) } else { begin(.slow, node, at: time) }
+    case .slow(let node, let factor):
+      if factor == 1 {
+        end(.slow, node, at: time)
+      } else {
+        begin(.slow, node, at: time)
+      }
     case .partition, .isolate: isParted = true
     case .cut(let links, nil): cuts.formUnion(directions(links, roster))
     case .mend(let links, nil): cuts.subtract(directions(links, roster))
@@ -41,7 +50,11 @@ struct FaultIntervals: Equatable, Sendable {
       cuts = []
     default: return
     }
-    if isParted || !cuts.isEmpty { begin(.cut, nil, at: time) } else { end(.cut, nil, at: time) }
+    if isParted || !cuts.isEmpty {
+      begin(.cut, nil, at: time)
+    } else {
+      end(.cut, nil, at: time)
+    }
   }
 
   private func directions(_ links: LinkSet, _ roster: Roster) -> Set<Direction> {
@@ -52,16 +65,24 @@ struct FaultIntervals: Equatable, Sendable {
       Set(roster.ids.flatMap { a in roster.ids.filter { $0 != a }.map { Direction(from: a, to: $0) } })
     }
   }
+
   private func open(_ kind: FaultInterval.Kind, _ node: NodeID?, at time: Instant) -> Int? {
-    all.lastIndex { $0.kind == kind && $0.node == node && $0.end.map { $0 > time } ?? true }
+    all.lastIndex { interval in
+      guard interval.kind == kind, interval.node == node else { return false }
+      guard let endTime = interval.end else { return true }
+      return endTime > time
+    }
   }
+
   private mutating func begin(
     _ kind: FaultInterval.Kind, _ node: NodeID?, at time: Instant, until end: Instant? = nil
   ) {
     guard open(kind, node, at: time) == nil else { return }
     all.append(FaultInterval(kind: kind, node: node, start: time, end: end))
   }
+
   private mutating func end(_ kind: FaultInterval.Kind, _ node: NodeID?, at time: Instant) {
-    if let place = open(kind, node, at: time) { all[place].end = time }
+    guard let index = open(kind, node, at: time) else { return }
+    all[index].end = time
   }
 }
