@@ -2,6 +2,7 @@ import Platform
 import ArgumentParser
 import Console
 
+/// The root command, which lists the subcommands and starts the program.
 @main
 struct Netsplit: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -12,12 +13,11 @@ struct Netsplit: ParsableCommand {
     version: Self.version,
     subcommands: [
       CourseCommand.self, LearnCommand.self, PlayCommand.self, SystemsCommand.self, LessonsCommand.self,
-      InspectCommand.self,
-      RunCommand.self, ChaosCommand.self, ReplayCommand.self, CheckCommand.self, ProveCommand.self,
-      KeysCommand.self,
-      HistoryCommand.self, NewCommand.self, AuthorCommand.self,
+      InspectCommand.self, RunCommand.self, ChaosCommand.self, ReplayCommand.self, CheckCommand.self,
+      ProveCommand.self, KeysCommand.self, HistoryCommand.self, NewCommand.self, AuthorCommand.self,
       RecapCommand.self, ReviewCommand.self, ProgressCommand.self, StatsCommand.self,
     ], defaultSubcommand: CourseCommand.self)
+
   static let version = "0.1.0"
 
   /// Parses the arguments and runs the subcommand. Error messages quote the user's input, so we strip
@@ -26,9 +26,11 @@ struct Netsplit: ParsableCommand {
     CurrentProcess.keepFreedMemory()
     prepareStreams()
     do {
-      let names = configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"]
-      if let topic = try HelpTopic.asked(for: Array(CommandLine.arguments.dropFirst()), subcommands: names) {
-        return say(topic.text, ending: "")
+      let arguments = Array(CommandLine.arguments.dropFirst())
+      let subcommands = configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"]
+      if let topic = try HelpTopic.asked(for: arguments, subcommands: subcommands) {
+        say(topic.text, ending: "")
+        return
       }
       var command = try parseAsRoot()
       try command.run()

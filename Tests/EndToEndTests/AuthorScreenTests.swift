@@ -4,16 +4,18 @@ import TUI
 import TestSupport
 import Testing
 
-/// A lesson on the screen while its file is written.
+/// `netsplit author`, which previews a lesson while its file is being edited.
 @Suite(.timeLimit(.minutes(10))) struct AuthorScreenTests {
+  /// Creates a lesson from the template and opens it in the preview.
   private func begin(_ home: Home, _ size: Size) throws -> (Pty, path: String) {
-    let made = try home.run(["new", "lesson", "mine", "--in", home.folder])
-    #expect(made.status == .exited(0), "\(made.errors)")
+    let creation = try home.run(["new", "lesson", "mine", "--in", home.folder])
+    #expect(creation.status == .exited(0), "\(creation.errors)")
     let path = "\(home.folder)/mine.lesson.md"
     let pty = try home.visit(["author", path], size: size)
     try pty.wait(forText: "Conditions")
     return (pty, path)
   }
+
   private func change(_ path: String, _ old: String, _ new: String) throws {
     let text = try String(contentsOfFile: path, encoding: .utf8)
     try #require(text.contains(old))
@@ -21,8 +23,7 @@ import Testing
   }
 
   @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40)])
-  func `a saved file is seen at once, a broken one is said and the version before stays`(_ size: Size) throws
-  {
+  func `saving reloads the lesson, and an error keeps the last good version`(_ size: Size) throws {
     let home = try Home()
     let (pty, path) = try begin(home, size)
     try change(path, "Set the scene here", "ZEBRA")
@@ -39,12 +40,12 @@ import Testing
     pty.expect("ZEBRA")
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
-    #expect(home.recordings == [], "what is written is no visit")
+    #expect(home.recordings == [], "a preview shouldn't be recorded")
     let progress = "\(home.folder)/state/netsplit/progress"
     #expect(!FileManager.default.fileExists(atPath: progress))
   }
 
-  @Test func `the page stays where it is, and its conditions are live`() throws {
+  @Test func `reloading stays on the same page, whose conditions update live`() throws {
     let home = try Home()
     let (pty, path) = try begin(home, Size(100, 30))
     let lesson = try LessonWording(path)
@@ -61,7 +62,7 @@ import Testing
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test func `a file that is broken from the start is said without a screen`() throws {
+  @Test func `a file that is broken at launch is reported without opening the screen`() throws {
     let home = try Home()
     let path = try home.write("bad.lesson.md", "no lesson")
     let result = try home.run(["author", path])

@@ -3,11 +3,13 @@ import Sampling
 import TestSupport
 import Testing
 
-/// Files that nobody should have written: each ends with 65 and one clear line, never with a crash or a hang.
+/// Malformed input files must produce exit status 65 and a clear error, never a crash or a hang.
 @Suite struct BadInputTests {
+  /// A kind of file that netsplit reads.
   enum Kind: String, CaseIterable, Sendable {
     case lesson, script, recording
 
+    /// Returns a valid file of this kind.
     func sound() throws -> String {
       switch self {
       case .lesson: try Program.lesson("05-consensus/25-split-brain")
@@ -28,6 +30,8 @@ import Testing
         """
       }
     }
+
+    /// Returns the arguments of each subcommand that reads this kind of file.
     func arguments(_ path: String) -> [[String]] {
       switch self {
       case .lesson: [["check", path], ["prove", path]]
@@ -37,7 +41,7 @@ import Testing
     }
   }
 
-  /// What is replaced by what, and what the first error says.
+  /// An edit that makes a valid file invalid, and the text that the first error should contain.
   struct Spoiled: Sendable, CustomTestStringConvertible {
     let name: String
     let old: String
@@ -52,18 +56,19 @@ import Testing
   static let spoiled: [Spoiled] = [
     Spoiled(
       name: "a control character", old: "west |", new: "we\u{7}st |", message: "found the character U+0007"),
-    Spoiled(name: "a zero", old: "west |", new: "we\u{0}st |", message: "found the character U+0000"),
     Spoiled(
-      name: "colours in a name", old: "west |", new: "\u{1B}[31mwest |", message: "found the character U+001B"
-    ),
+      name: "a null character", old: "west |", new: "we\u{0}st |", message: "found the character U+0000"),
     Spoiled(
-      name: "a title for the window in a text", old: "cart book", new: "cart \"\u{1B}]0;x\u{7}\"",
+      name: "a color code in a name", old: "west |", new: "\u{1B}[31mwest |",
+      message: "found the character U+001B"),
+    Spoiled(
+      name: "a window title sequence in a string", old: "cart book", new: "cart \"\u{1B}]0;x\u{7}\"",
       message: "found the character U+001B"),
     Spoiled(
       name: "a C1 control", old: "cart book", new: "cart \"\u{9B}2J\"",
       message: "found the character U+009B"),
     Spoiled(
-      name: "text that runs backwards", old: "cart book", new: "cart \"\u{202E}koob\"",
+      name: "a right-to-left override", old: "cart book", new: "cart \"\u{202E}koob\"",
       message: "found the character U+202E"),
     Spoiled(
       name: "escape sequences in prose", old: "\n\n```scenario", new: "\u{1B}[2J\n\n```scenario",
@@ -82,13 +87,13 @@ import Testing
       name: "an unknown command", old: "partition n1", new: "partitoin n1",
       message: "did you mean \"partition\"?"),
     Spoiled(
-      name: "a fault with a typing error", old: "partition n1 west | n2 n3 east",
+      name: "a misspelled fault", old: "partition n1 west | n2 n3 east",
       new: "corupt n1>n2 heartbeat#1", message: "did you mean \"corrupt\"?"),
     Spoiled(
       name: "an unknown fault", old: "partition n1 west | n2 n3 east", new: "melt n1",
       message: "expected a command (crash, restart,"),
     Spoiled(
-      name: "an unknown way to crash", old: "partition n1 west | n2 n3 east", new: "crash n1 gently",
+      name: "an unknown crash mode", old: "partition n1 west | n2 n3 east", new: "crash n1 gently",
       message: "expected wipe or unsynced or torn or the end of the line, found \"gently\""),
     Spoiled(
       name: "a negative time", old: "partition n1 west | n2 n3 east", new: "clog n1>n2 for -3s",
@@ -106,7 +111,7 @@ import Testing
       name: "a distribution without its parameter", old: "partition n1 west | n2 n3 east",
       new: "link n1-n2 pareto 1ms", message: "expected \"alpha\""),
     Spoiled(
-      name: "a parameter of a distribution that is out of range", old: "partition n1 west | n2 n3 east",
+      name: "a distribution parameter out of range", old: "partition n1 west | n2 n3 east",
       new: "link n1-n2 lognormal 1ms sigma 99", message: "it must be from 0 to 10, with up to six decimals"),
     Spoiled(
       name: "an unknown kind of message", old: "partition n1 west | n2 n3 east", new: "cut n1-n2 kind vot",
@@ -115,18 +120,19 @@ import Testing
       name: "a link from a node to itself", old: "partition n1 west | n2 n3 east", new: "clog n1>n1 for 1s",
       message: "expected two different nodes"),
     Spoiled(
-      name: "a clock that stands still", old: "partition n1 west | n2 n3 east",
+      name: "a stopped clock", old: "partition n1 west | n2 n3 east",
       new: "clock n1 drift -1000000ppm", message: "expected a rate from -900000ppm to 900000ppm"),
     Spoiled(
       name: "an unknown request", old: "write cart", new: "wriet cart", message: "did you mean \"write\"?"),
     Spoiled(
-      name: "an open text", old: "cart book", new: "cart \"book",
+      name: "an unterminated string", old: "cart book", new: "cart \"book",
       message: "expected \" at the end of the string"),
     Spoiled(
       name: "too many commands", old: "at 4s ", new: "every 1us until 1000s ",
       message: "limit of 10000 commands"),
     Spoiled(
-      name: "a far too late time", old: "at 4s", new: "at 99999999999999999999999s", message: "is too large"),
+      name: "a time that overflows", old: "at 4s", new: "at 99999999999999999999999s",
+      message: "is too large"),
     Spoiled(
       name: "an unknown system", old: "system heartbeat-failover", new: "system hartbeat-failover",
       message: "did you mean \"heartbeat-failover\"?", kinds: [.lesson, .recording]),
@@ -138,70 +144,71 @@ import Testing
       name: "a value out of range", old: "set rule alone", new: "set heartbeat 2m",
       message: "expected a value of heartbeat: 10ms to 1m, found \"2m\"", kinds: [.lesson, .recording]),
     Spoiled(
-      name: "a value that is none", old: "set rule alone", new: "set rule anarchy", message: "anarchy",
+      name: "an unknown value", old: "set rule alone", new: "set rule anarchy", message: "anarchy",
       kinds: [.lesson, .recording]),
     Spoiled(
-      name: "a hundred thousand letters", old: "nodes n1 n2 n3", new: "nodes \(many.prefix(100_000))",
+      name: "a line of 100,000 characters", old: "nodes n1 n2 n3", new: "nodes \(many.prefix(100_000))",
       message: "the limit is 65536",
       kinds: [.lesson, .recording]),
     Spoiled(
       name: "too many nodes", old: "nodes n1 n2 n3", new: "nodes \(many.prefix(2_000))",
       message: "a run can have at most 200 nodes", kinds: [.lesson, .recording]),
     Spoiled(
-      name: "two nodes of one name", old: "nodes n1 n2 n3", new: "nodes n1 n2 n1", message: "\"n1\" is taken",
+      name: "a duplicate node name", old: "nodes n1 n2 n3", new: "nodes n1 n2 n1", message: "\"n1\" is taken",
       kinds: [.lesson, .recording]),
     Spoiled(
       name: "an unknown field", old: "and not survives", new: "and not survived",
       message: "did you mean \"survives\"?", kinds: [.lesson]),
     Spoiled(
-      name: "a newer form", old: "netsplit recording 2", new: "netsplit recording 3",
+      name: "a newer format version", old: "netsplit recording 2", new: "netsplit recording 3",
       message: "expected version 2",
       kinds: [.recording]),
   ]
 
   @Test(.long, arguments: spoiled)
-  func aSpoiledFileIsRefusedWithItsPlace(_ spoiled: Spoiled) throws {
+  func `an invalid file is rejected with the location of the error`(_ corruption: Spoiled) throws {
     let program = try Program()
-    for kind in spoiled.kinds {
-      let sound = try kind.sound()
-      let range = try #require(sound.range(of: spoiled.old), "\(kind): \(spoiled.old)")
-      let path = try program.write("a.\(kind)", sound.replacingCharacters(in: range, with: spoiled.new))
+    for kind in corruption.kinds {
+      let validText = try kind.sound()
+      let range = try #require(validText.range(of: corruption.old), "\(kind): \(corruption.old)")
+      let path = try program.write(
+        "a.\(kind)", validText.replacingCharacters(in: range, with: corruption.new))
       for arguments in kind.arguments(path) {
-        try expectRefusal(program, arguments, path, spoiled.message)
+        try expectRefusal(program, arguments, path, corruption.message)
       }
     }
   }
 
   @Test(.long, arguments: Kind.allCases)
-  func whatIsNoTextIsRefused(_ kind: Kind) throws {
+  func `empty, binary and oversized files are rejected`(_ kind: Kind) throws {
     let program = try Program()
-    let sound = Data(try kind.sound().utf8)
+    let validBytes = Data(try kind.sound().utf8)
     let files: [(String, Data, String)] = [
       ("empty", Data(), ":1:1: the file is empty"),
       ("binary", Data((0...255).map { UInt8($0) }), ":1:1: found the character U+0000"),
-      ("no UTF-8", Data([0x61, 0xFF]) + sound, ":1:2: found the byte 0xFF"),
-      ("17 MiB", sound + Data(repeating: 0x0A, count: 17 << 20), ":1:1: the file is larger than 16 MiB"),
-      ("a line of 15 MiB", sound + Data(repeating: 0x61, count: 15 << 20) + Data([0x0A]), ":"),
-      ("only line ends", Data(repeating: 0x0A, count: 1 << 20), ":"),
+      ("invalid UTF-8", Data([0x61, 0xFF]) + validBytes, ":1:2: found the byte 0xFF"),
+      ("17 MiB", validBytes + Data(repeating: 0x0A, count: 17 << 20), ":1:1: the file is larger than 16 MiB"),
+      ("a line of 15 MiB", validBytes + Data(repeating: 0x61, count: 15 << 20) + Data([0x0A]), ":"),
+      ("only newlines", Data(repeating: 0x0A, count: 1 << 20), ":"),
     ]
-    for (name, bytes, message) in files where !(kind == .script && name == "only line ends") {
+    for (name, bytes, message) in files where !(kind == .script && name == "only newlines") {
       let path = try program.write("b", bytes)
       for arguments in kind.arguments(path) { try expectRefusal(program, arguments, path, message) }
     }
   }
 
   @Test(.long, arguments: Kind.allCases)
-  func aFileThatIsCutNeverEndsInACrash(_ kind: Kind) throws {
+  func `a truncated file never causes a crash`(_ kind: Kind) throws {
     let program = try Program()
     let bytes = Data(try kind.sound().utf8)
-    for part in 1...12 {
-      let path = try program.write("c", bytes.prefix(bytes.count * part / 13))
+    for numerator in 1...12 {
+      let path = try program.write("c", bytes.prefix(bytes.count * numerator / 13))
       for arguments in kind.arguments(path) {
         let result = try program.run(arguments)
         let code = try #require(result.code, "\(arguments)")
         #expect([0, 65].contains(code) && result.isPlain, "\(result.errors)")
-        let places = result.errorLines.allSatisfy { hasPlace($0, path) }
-        #expect(places, "\(result.errors)")
+        let allHaveLocations = result.errorLines.allSatisfy { hasPlace($0, path) }
+        #expect(allHaveLocations, "\(result.errors)")
       }
     }
   }
@@ -212,15 +219,16 @@ import Testing
     let result = try program.run(arguments)
     #expect(result.code == 65, "\(arguments[0]): \(result.errors.prefix(500))")
     #expect(result.isPlain)
-    let first = result.errorLines.first ?? ""
-    #expect(first.contains(message) && hasPlace(first, path), "\(first.prefix(500))")
+    let firstError = result.errorLines.first ?? ""
+    #expect(firstError.contains(message) && hasPlace(firstError, path), "\(firstError.prefix(500))")
     #expect(result.errors.utf8.count < 20_000)
   }
 
-  /// `file:line:column: message`
+  /// Whether the line has the form `file:line:column: message`.
   private func hasPlace(_ line: Substring, _ path: String) -> Bool {
     guard line.hasPrefix("\(path):") else { return false }
     let parts = line.dropFirst(path.count + 1).split(separator: ":", maxSplits: 2)
-    return parts.count == 3 && Int(parts[0]) ?? 0 > 0 && Int(parts[1]) ?? 0 > 0 && parts[2].count > 5
+    guard parts.count == 3, let lineNumber = Int(parts[0]), let column = Int(parts[1]) else { return false }
+    return lineNumber > 0 && column > 0 && parts[2].count > 5
   }
 }

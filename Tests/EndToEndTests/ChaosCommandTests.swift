@@ -3,54 +3,55 @@ import Sampling
 import TestSupport
 import Testing
 
+/// `netsplit chaos`: its reports, the commands it prints, and sharding.
 @Suite struct ChaosCommandTests {
+  /// A configuration that loses acknowledged writes.
   private let bug = ["chaos", "replicated-kv", "--set", "ack=at_once", "--until", "40s"]
 
-  @Test func theReproduceLineShowsTheSameViolationWithStatusOne() throws {
+  @Test func `the reproduce command shows the same violation and exits with 1`() throws {
     let program = try Program()
     let result = try program.run(bug + ["--seeds", "0...2", "--shrink", "none"])
     #expect(result.code == 1)
     let lines = result.outputLines.map(String.init)
     let index = try #require(lines.firstIndex { $0.hasPrefix("reproduce: netsplit run ") })
-    let sentence = try #require(
-      lines[index - 1].firstIndex(of: ":").map {
-        String(lines[index - 1][$0...].dropFirst(2))
-      })
+    let seedLine = lines[index - 1]
+    let colon = try #require(seedLine.firstIndex(of: ":"))
+    let violation = String(seedLine[colon...].dropFirst(2))
     let arguments = lines[index].split(separator: " ").dropFirst(2).map(String.init)
-    let again = try program.run(arguments)
-    #expect(again.code == 1 && again.output.contains(sentence), "\(again.output)")
+    let rerun = try program.run(arguments)
+    #expect(rerun.code == 1 && rerun.output.contains(violation), "\(rerun.output)")
   }
 
-  @Test func `dials that cannot work are named, and what they break is still shown`() throws {
+  @Test func `settings that cannot tolerate faults get a warning but still run`() throws {
     let result = try Program().run(
       "chaos", "durability", "--set", "copies=1", "--seeds", "0", "--shrink", "none")
     #expect(result.errors.hasPrefix("netsplit: these settings can't tolerate faults: a photo has only"))
     #expect(result.code == 1 && result.output.contains("no photo is lost"))
   }
 
-  @Test func aPromiseThatBreaksWithoutAnyFaultIsSaidToDoSo() throws {
-    // The token is sent again before its confirmation can be back.
+  @Test func `the report says when a violation needs no faults`() throws {
+    // The token is retransmitted before its acknowledgment has time to arrive.
     let result = try Program().run(
       "chaos", "token-ring", "--set", "check=off", "--set", "hold=10ms", "--seeds", "0")
     #expect(result.code == 1 && result.output.contains("so it fails without any faults:"), "\(result.output)")
   }
 
-  /// What is printed between `shrunk to` and the command for the screen.
+  /// Returns the lines after `shrunk to`, up to and including the `netsplit play` command.
   private func block(_ lines: [String]) throws -> [String] {
     let start = try #require(lines.firstIndex { $0.hasPrefix("shrunk to ") }, "\(lines)")
     let end = try #require(lines[start...].firstIndex { $0.hasPrefix("netsplit play ") }, "\(lines)")
     return Array(lines[(start + 1)...end])
   }
 
-  @Test func theShrunkScriptCanBePastedAndShowsItToo() throws {
+  @Test func `the shrunk script reproduces the violation when pasted into a shell`() throws {
     let program = try Program()
     let lines = try block(try program.run(bug + ["--seeds", "0...2"]).outputLines.map(String.init))
-    let pasted = lines.dropLast().joined(separator: "\n") + "\n"
-    let again = try OutputTests.shell(pasted, in: program)
-    #expect(again.code == 1 && again.output.contains("violations: 1"), "\(again.output) \(again.errors)")
+    let script = lines.dropLast().joined(separator: "\n") + "\n"
+    let rerun = try OutputTests.shell(script, in: program)
+    #expect(rerun.code == 1 && rerun.output.contains("violations: 1"), "\(rerun.output) \(rerun.errors)")
   }
 
-  @Test func theCommandsForTheScreenShowTheViolation() throws {
+  @Test func `the play commands open a run that shows the violation`() throws {
     let home = try Home()
     let result = try OutputTests.shell(
       "netsplit \(bug.joined(separator: " ")) --seeds 0...2", in: try Program())
@@ -58,8 +59,8 @@ import Testing
     let script = try block(lines)
     let file = try #require(script.first?.split(separator: ">").last?.split(separator: " ").first)
     _ = try home.write(String(file), script[1...].prefix { $0 != "END" }.joined(separator: "\n") + "\n")
-    let shown = try #require(lines.first { $0.hasPrefix("show: ") }).dropFirst(6)
-    for command in [shown, Substring(try #require(script.last))] {
+    let playCommand = try #require(lines.first { $0.hasPrefix("show: ") }).dropFirst(6)
+    for command in [playCommand, Substring(try #require(script.last))] {
       let line = "cd \(home.folder); exec " + command.replacing("netsplit ", with: Home.program + " ")
       let pty = try Pty(["/bin/sh", "-c", line], environment: home.environment, size: Size(200, 40))
       pty.needed = home
@@ -67,27 +68,30 @@ import Testing
       #expect(pty.clock == 0)
       pty.expect("guarantee violated")
       pty.send("]")
-      try pty.wait(for: "the moment of the mark") { $0.clock ?? 0 > 0 }
+      try pty.wait(for: "a jump to the marker") { ($0.clock ?? 0) > 0 }
     }
   }
 
-  @Test func shardsTogetherFindWhatOneProcessFindsAndJoinSumsThemUp() throws {
+  @Test func `shards find the same violations as one process, and join combines them`() throws {
     let program = try Program()
-    let common = bug + ["--seeds", "0..<6", "--shrink", "none"]
-    let whole = try program.run(common).outputLines.filter { $0.hasPrefix("seed ") }
+    let arguments = bug + ["--seeds", "0..<6", "--shrink", "none"]
+    let unshardedViolations = try program.run(arguments).outputLines.filter { $0.hasPrefix("seed ") }
     var paths: [String] = []
-    var found: [Substring] = []
+    var shardedViolations: [Substring] = []
     for shard in 1...2 {
-      let result = try program.run(common + ["--shard", "\(shard)/2"])
-      found += result.outputLines.filter { $0.hasPrefix("seed ") }
+      let result = try program.run(arguments + ["--shard", "\(shard)/2"])
+      shardedViolations += result.outputLines.filter { $0.hasPrefix("seed ") }
       paths.append(try program.write("shard\(shard)", result.output))
     }
-    #expect(whole.count > 2 && Set(found) == Set(whole) && found.count == whole.count)
-    let sum = try program.run(["chaos", "--join"] + paths)
-    #expect(sum.code == 1 && sum.outputLines.filter { $0.hasPrefix("seed ") } == whole)
-    #expect(sum.outputLines.last == "chaos: 6 of 6 seeds, \(whole.count) violated")
-    let half = try program.run("chaos", "--join", paths[0])
-    #expect(half.errors.contains("missing: seeds 1, 3, 5"))
+    #expect(
+      unshardedViolations.count > 2 && Set(shardedViolations) == Set(unshardedViolations)
+        && shardedViolations.count == unshardedViolations.count)
+    let joinResult = try program.run(["chaos", "--join"] + paths)
+    #expect(
+      joinResult.code == 1 && joinResult.outputLines.filter { $0.hasPrefix("seed ") } == unshardedViolations)
+    #expect(joinResult.outputLines.last == "chaos: 6 of 6 seeds, \(unshardedViolations.count) violated")
+    let partialJoin = try program.run("chaos", "--join", paths[0])
+    #expect(partialJoin.errors.contains("missing: seeds 1, 3, 5"))
   }
 
   @Test(.long, arguments: [["--seeds", "0..<8"], ["--seeds", "0..<8", "--digests"]])
@@ -99,18 +103,21 @@ import Testing
     #expect(parallel.output == serial.output && parallel.code == serial.code)
   }
 
-  @Test func aSchedulersVariablesNameTheShard() throws {
+  @Test func `the shard can come from Slurm or Kubernetes variables`() throws {
     let program = try Program()
     let slurm = [
       "SLURM_ARRAY_TASK_ID": "4", "SLURM_ARRAY_TASK_MIN": "3", "SLURM_ARRAY_TASK_MAX": "5",
       "SLURM_ARRAY_TASK_COUNT": "3",
     ]
-    let common = ["chaos", "ping-stream", "--seeds", "0...5"]
-    let one = try program.run(common + ["--shard", "auto"], environment: slurm)
-    #expect(one.code == 0 && one.outputLines.first?.hasSuffix(", shard 2/3") == true, "\(one.errors)")
-    let two = try program.run(common + ["--shard", "auto/3"], environment: ["JOB_COMPLETION_INDEX": "1"])
-    #expect(two.output == one.output)
-    #expect(try program.run(common + ["--shard", "auto"]).code == 64)
+    let arguments = ["chaos", "ping-stream", "--seeds", "0...5"]
+    let slurmRun = try program.run(arguments + ["--shard", "auto"], environment: slurm)
+    #expect(
+      slurmRun.code == 0 && slurmRun.outputLines.first?.hasSuffix(", shard 2/3") == true, "\(slurmRun.errors)"
+    )
+    let kubernetesRun = try program.run(
+      arguments + ["--shard", "auto/3"], environment: ["JOB_COMPLETION_INDEX": "1"])
+    #expect(kubernetesRun.output == slurmRun.output)
+    #expect(try program.run(arguments + ["--shard", "auto"]).code == 64)
   }
 
   @Test(arguments: [
@@ -120,13 +127,14 @@ import Testing
     (["--until", "-3s"], "--until"), (["--until", "2s"], "too short"), (["--set", "retry=-1s"], "--set"),
     (["--jobs", "0"], "--jobs"),
     (["--kinds", "crsh"], "did you mean \"crash\""), (["--set", "ackk=majority"], "did you mean \"ack\""),
-  ]) func wrongWordsEndWithAUsageErrorAndASentence(_ words: [String], _ sentence: String) throws {
-    let result = try Program().run(["chaos", "replicated-kv"] + words)
-    #expect(result.code == 64 && result.errors.contains(sentence), "\(result.errors)")
+  ])
+  func `an invalid option gets a helpful usage error`(_ options: [String], _ message: String) throws {
+    let result = try Program().run(["chaos", "replicated-kv"] + options)
+    #expect(result.code == 64 && result.errors.contains(message), "\(result.errors)")
     #expect(result.isPlain)
   }
 
-  @Test(.long) func anInterruptPrintsWhatWasDoneSoFar() throws {
+  @Test(.long) func `an interrupt prints the results so far`() throws {
     let command =
       "\"$0\" chaos heartbeat-failover --set rule=majority --seeds 0...99999 & sleep 2; "
       + "kill -INT $!; wait $!; echo status $?"

@@ -3,9 +3,9 @@ import Sampling
 import TestSupport
 import Testing
 
-/// The program alone, copied into an empty folder: it teaches with nothing beside it.
+/// The executable must work on its own when it's copied into an empty folder.
 @Suite(.timeLimit(.minutes(10))) struct CopiedProgramTests {
-  /// A folder with nothing but the program in it, and homes that are empty.
+  /// A folder that contains only a copy of the executable, and an empty home to run it in.
   private final class EmptyPlace {
     let home: Home
     let folder: String
@@ -14,69 +14,77 @@ import Testing
       home = try Home(["NETSPLIT_LESSONS": ""])
       folder = "\(home.folder)/alone"
       try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-      // By a process of its own: what this one opens for writing, children of other tests may hold open.
+      // Copy in a subprocess. If we opened the file for writing, another test's child process could inherit
+      // the descriptor, and executing the copy would fail.
       try #require(ProcessRun(["/bin/cp", Home.program, folder]).status == .exited(0))
     }
-    /// Runs the copy in its folder; `lines` are what it is told.
+
+    /// Runs the copy from its own folder, with `lines` as standard input.
     func run(_ arguments: String, _ lines: [String] = []) throws -> ProcessRun {
       try ProcessRun(
         ["/bin/sh", "-c", "cd '\(folder)' && exec ./netsplit \(arguments)"], environment: home.environment,
         input: lines.map { $0 + "\n" }.joined(), seconds: 60)
     }
   }
+
+  /// The relative paths of the project's lesson files.
   private static let lessons: [String] = {
     let names = (try? FileManager.default.subpathsOfDirectory(atPath: Home.lessons)) ?? []
     return names.filter { $0.hasSuffix(".lesson.md") }
   }()
 
-  @Test func `every lesson of the project is listed, from the program itself`() throws {
+  @Test func `every lesson is built into the executable`() throws {
     let run = try EmptyPlace().run("lessons --json")
     #expect(run.status == .exited(0) && run.errors == "", "\(run.errors)")
-    struct Row: Decodable { let id: String, path: String }
+    struct Row: Decodable {
+      let id: String
+      let path: String
+    }
     let rows = try JSONDecoder().decode([Row].self, from: Data(run.output.utf8))
     #expect(Set(rows.map(\.path)) == Set(Self.lessons.map { "built-in:\($0)" }))
     #expect(rows.first?.id == "what-is-a-distributed-system" && rows.count >= 3)
   }
 
-  @Test func `a lesson is taken to its end`() throws {
-    let place = try EmptyPlace()
-    let run = try place.run("learn what-is-a-distributed-system --plain", PlainTests.lines)
+  @Test func `a built-in lesson can be completed`() throws {
+    let installation = try EmptyPlace()
+    let run = try installation.run("learn what-is-a-distributed-system --plain", PlainTests.lines)
     #expect(run.status == .exited(0) && run.errors == "", "\(run.errors)")
     let title = try LessonWording(LessonWording.first).title
     #expect(run.output.contains("Lesson done: \(title)"), "\(run.output)")
-    let usual = try PlainTests.learn(Home(), ["what-is-a-distributed-system", "--plain"], PlainTests.lines)
-    #expect(run.output == usual.output)
-    #expect(try FileManager.default.contentsOfDirectory(atPath: place.folder) == ["netsplit"])
+    let referenceRun = try PlainTests.learn(
+      Home(), ["what-is-a-distributed-system", "--plain"], PlainTests.lines)
+    #expect(run.output == referenceRun.output)
+    #expect(try FileManager.default.contentsOfDirectory(atPath: installation.folder) == ["netsplit"])
   }
 
-  @Test(.long) func `files are checked and proved as everywhere`() throws {
-    let place = try EmptyPlace()
+  @Test(.long) func `check, prove and run work without a checkout`() throws {
+    let installation = try EmptyPlace()
     let path = "\(Home.lessons)/05-consensus/25-split-brain.lesson.md"
-    try FileManager.default.copyItem(atPath: path, toPath: "\(place.folder)/mine.lesson.md")
+    try FileManager.default.copyItem(atPath: path, toPath: "\(installation.folder)/mine.lesson.md")
     for arguments in [
       "check mine.lesson.md", "prove --seeds 0...1 mine.lesson.md", "run ping-stream",
       "prove --seeds 0...1 built-in:05-consensus/25-split-brain.lesson.md",
     ] {
-      let run = try place.run(arguments)
+      let run = try installation.run(arguments)
       #expect(run.status == .exited(0), "netsplit \(arguments): \(run.errors)")
     }
   }
 
-  @Test func `a folder of one's own adds to the lessons, and one that is named replaces them`() throws {
-    let place = try EmptyPlace()
-    let own = "\(place.home.folder)/data/netsplit/lessons"
-    try FileManager.default.createDirectory(atPath: own, withIntermediateDirectories: true)
-    try FilesTests.lesson.write(toFile: "\(own)/1.lesson.md", atomically: false, encoding: .utf8)
-    #expect(try place.run("lessons").outputLines.count == Self.lessons.count + 1)
-    #expect(try place.run("lessons --lessons '\(own)'").outputLines.count == 1)
+  @Test func `the user's folder adds lessons, and the lessons option replaces them`() throws {
+    let installation = try EmptyPlace()
+    let userFolder = "\(installation.home.folder)/data/netsplit/lessons"
+    try FileManager.default.createDirectory(atPath: userFolder, withIntermediateDirectories: true)
+    try FilesTests.lesson.write(toFile: "\(userFolder)/1.lesson.md", atomically: false, encoding: .utf8)
+    #expect(try installation.run("lessons").outputLines.count == Self.lessons.count + 1)
+    #expect(try installation.run("lessons --lessons '\(userFolder)'").outputLines.count == 1)
   }
 }
 
-/// Lessons in another language.
+/// Choosing, displaying and checking translated lessons.
 @Suite(.timeLimit(.minutes(10))) struct TranslationEndToEndTests {
   private static let path = "\(Home.lessons)/05-consensus/25-split-brain"
 
-  @Test(.long) func `a lesson is told in German where that is asked for or the environment says so`() throws {
+  @Test(.long) func `a lesson is in German if the option or the locale asks for it`() throws {
     let english = try LessonWording(LessonWording.splitBrain)
     let german = try LessonWording(LessonWording.german)
     let option = german.rightOption("predict p1")
@@ -100,7 +108,7 @@ import Testing
     #expect(try Home().run(["lessons", "--lang", "de"]).output.contains(german.title))
   }
 
-  @Test func `a language that a lesson does not have, and what is none, are said`() throws {
+  @Test func `a missing translation is a warning, and an invalid language is an error`() throws {
     let run = try PlainTests.learn(Home(), ["split-brain", "--plain", "--lang", "fr"], [])
     let title = try LessonWording(LessonWording.splitBrain).title
     #expect(run.status == .exited(0) && run.output.hasPrefix("\(title)\n"))
@@ -115,42 +123,46 @@ import Testing
     try pty.wait(forText: german.title(ofStep: "hook"))
     pty.expect(german.opening(ofStep: "hook"))
     try pty.type("q", until: "lessons done")
-    // A chapter shows its lessons once the cursor reaches it.
+    // A chapter only expands when the cursor reaches it.
     for _ in 0..<80 where !pty.screen.text.contains(german.title) { try pty.press(Pty.Arrow.down.rawValue) }
     try pty.wait(forText: german.title)
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test(.long) func `check tells what is not translated and what is wrong`() throws {
+  @Test(.long) func `check reports untranslated steps and invalid translations`() throws {
     let home = try Home()
-    let whole = try home.run(["check", Home.lessons])
-    #expect(whole.status == .exited(0) && whole.errors == "", "\(whole.errors)")
-    #expect(whole.output.contains("/25-split-brain.lesson.md: ok\n"))
-    #expect(whole.output.contains("/25-split-brain.de.md: ok\n"))
+    let courseCheck = try home.run(["check", Home.lessons])
+    #expect(courseCheck.status == .exited(0) && courseCheck.errors == "", "\(courseCheck.errors)")
+    #expect(courseCheck.output.contains("/25-split-brain.lesson.md: ok\n"))
+    #expect(courseCheck.output.contains("/25-split-brain.de.md: ok\n"))
 
     let german = try String(contentsOfFile: "\(Self.path).de.md", encoding: .utf8)
     try FileManager.default.copyItem(
       atPath: "\(Self.path).lesson.md", toPath: "\(home.folder)/x.lesson.md")
     let end = try #require(german.range(of: "## rescue")).lowerBound
     let path = try home.write("x.de.md", String(german[..<end]))
-    let part = try home.run(["check", path])
-    #expect(part.status == .exited(0) && part.output == "\(path): ok\n")
+    let partialCheck = try home.run(["check", path])
+    #expect(partialCheck.status == .exited(0) && partialCheck.output == "\(path): ok\n")
     let steps = try LessonWording(LessonWording.splitBrain).steps
-    let cut: [String] = Array(steps.drop(while: { $0 != "rescue" }))
-    let warnings = cut.map { "\(path):1:1: the step \"\($0)\" is not translated (the original is shown)\n" }
-    #expect(part.errors == warnings.joined())
+    let untranslatedSteps: [String] = Array(steps.drop(while: { $0 != "rescue" }))
+    let warnings = untranslatedSteps.map {
+      "\(path):1:1: the step \"\($0)\" is not translated (the original is shown)\n"
+    }
+    #expect(partialCheck.errors == warnings.joined())
 
     let label = try LessonWording(LessonWording.german).block("```goal g1").first ?? ""
-    let changed = "```goal g1\nzwei: now > 5s\n"
-    _ = try home.write("x.de.md", german.replacing("```goal g1\n\(label)\n", with: changed))
-    let wrong = try home.run(["check", path])
-    #expect(wrong.status == .exited(65))
+    let alteredGoal = "```goal g1\nzwei: now > 5s\n"
+    _ = try home.write("x.de.md", german.replacing("```goal g1\n\(label)\n", with: alteredGoal))
+    let alteredCheck = try home.run(["check", path])
+    #expect(alteredCheck.status == .exited(65))
     #expect(
-      wrong.errors.contains(#/x\.de\.md:\d+:7: a translation can't change a condition: it is ever\(/#),
-      "\(wrong.errors)")
+      alteredCheck.errors.contains(#/x\.de\.md:\d+:7: a translation can't change a condition: it is ever\(/#),
+      "\(alteredCheck.errors)")
     #expect(try home.run(["prove", path]).status == .exited(65))
-    let lost = try home.run(["check", try home.write("y.de.md", german)])
-    #expect(lost.status == .exited(66) && lost.errors.contains("y.lesson.md"), "\(lost.errors)")
+    let orphanCheck = try home.run(["check", try home.write("y.de.md", german)])
+    #expect(
+      orphanCheck.status == .exited(66) && orphanCheck.errors.contains("y.lesson.md"), "\(orphanCheck.errors)"
+    )
   }
 }

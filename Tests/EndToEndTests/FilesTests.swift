@@ -4,7 +4,7 @@ import TUI
 import TestSupport
 import Testing
 
-/// Recordings on the screen, folders that cannot be written, lessons that must not be opened.
+/// Playing recordings on screen, and coping with unwritable folders and malicious lesson files.
 @Suite(.timeLimit(.minutes(10))) struct FilesTests {
   static let recorded = """
     netsplit recording 2
@@ -18,7 +18,7 @@ import Testing
 
     """
 
-  @Test(.long) func `a recording is played and looked through, and not changed`() throws {
+  @Test(.long) func `a recording can be played and navigated but not changed`() throws {
     let home = try Home()
     let path = try home.write("seen.netsplit", Self.recorded)
     let pty = try home.visit(["replay", path])
@@ -33,7 +33,7 @@ import Testing
     try pty.press(".")
     let clock = try #require(pty.clock)
     try pty.press(",")
-    #expect(pty.clock ?? .max <= clock)
+    #expect((pty.clock ?? .max) <= clock)
     try pty.type("G", until: "At 00:03.000.")
     for key in ["c", "p", "P", "i", "z", "0", "b"] {
       try pty.press(key)
@@ -49,7 +49,7 @@ import Testing
     #expect(home.recordings == [])
   }
 
-  @Test func `a recording without a run is refused with a place`() throws {
+  @Test func `a recording without a run is rejected`() throws {
     let home = try Home()
     let pty = try home.visit(
       ["replay", try home.write("empty.netsplit", "netsplit recording 2\n")], size: Size(200, 24))
@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test(.long, arguments: [[], ["learn", "what-is-a-distributed-system"], ["play", "ping-stream"]])
-  func `a folder that cannot be written is said, and the program works`(_ arguments: [String]) throws {
+  func `an unwritable state folder is reported, and netsplit still works`(_ arguments: [String]) throws {
     let home = try Home()
     let file = try home.write("file", "in the way")
     let pty = try home.visit(arguments, ["XDG_STATE_HOME": file])
@@ -77,18 +77,22 @@ import Testing
     pty.expect("netsplit: Nothing from this session will be saved: ")
   }
 
+  /// An edit that puts a control character into `minimalLesson`.
   struct Hostile: Sendable, CustomTestStringConvertible {
     let name: String
     let old: String
     let new: String
     var testDescription: String { name }
   }
+
   static let hostile = [
-    Hostile(name: "colours in the prose", old: "It is one.", new: "It is \u{1B}[31mone."),
-    Hostile(name: "a window title in the title", old: "title: A name", new: "title: \u{1B}]0;x\u{7}"),
+    Hostile(name: "a color code in the prose", old: "It is one.", new: "It is \u{1B}[31mone."),
+    Hostile(
+      name: "a window title sequence in the title", old: "title: A name", new: "title: \u{1B}]0;x\u{7}"),
     Hostile(name: "a bell in a step", old: "hook · Hello", new: "hook · Hel\u{7}lo"),
     Hostile(name: "a C1 control", old: "It is one.", new: "It is \u{9B}2J one."),
   ]
+
   static let lesson = """
     ---
     id: tiny
@@ -110,7 +114,7 @@ import Testing
 
     """
 
-  @Test func `a lesson from a folder of one's own is opened`() throws {
+  @Test func `a lesson opens from a custom folder`() throws {
     let home = try Home()
     _ = try home.write("1.lesson.md", Self.lesson)
     let pty = try home.visit(["learn", "tiny", "--lessons", home.folder])
@@ -120,7 +124,7 @@ import Testing
   }
 
   @Test(.long, arguments: hostile)
-  func `a lesson with control characters is refused by its place, and none reaches the terminal`(
+  func `a lesson with control characters is rejected without printing them`(
     _ example: Hostile
   ) throws {
     let home = try Home()
@@ -131,15 +135,15 @@ import Testing
     #expect(try pty.exitStatus() == .exited(65), "\(pty.shown)")
     #expect(pty.screen.text.contains(#/1\.lesson\.md:\d+:\d+: /#), "\(pty.shown)")
     #expect(pty.screen.text.contains("found the character U+"), "\(pty.shown)")
-    let sent = String(decoding: pty.received, as: UTF8.self).unicodeScalars
+    let output = String(decoding: pty.received, as: UTF8.self).unicodeScalars
     #expect(
-      sent.allSatisfy {
+      output.allSatisfy {
         "\r\n".unicodeScalars.contains($0) || $0.value >= 32 && !(0x7F...0x9F).contains($0.value)
       })
     #expect(try home.run(["check", path]).status == .exited(65))
   }
 
-  @Test func `a lesson that cannot be read stands in the course, with the reason`() throws {
+  @Test func `the menu lists a lesson that failed to load, with the reason`() throws {
     let home = try Home()
     _ = try home.write("1.lesson.md", Self.lesson)
     _ = try home.write("2.lesson.md", "---\nid: \u{1B}[31m\n---\n")

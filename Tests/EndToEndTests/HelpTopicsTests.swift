@@ -7,23 +7,24 @@ import Testing
 @Suite struct HelpTopicsTests {
   static let topics = ["keys", "commands", "histories", "files", "terminals", "lesson"]
 
-  /// The text of a topic with single blanks in place of its breaks, so that a sentence is found as it is.
+  /// Returns a topic's text with its whitespace collapsed, so that searches aren't affected by line breaks.
   private func help(_ topic: String) throws -> String {
     let result = try Program().run("help", topic)
     #expect(result.code == 0 && result.errors == "", "\(result.errors)")
-    return result.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    return flowed(result.output)
   }
+
   private func flowed(_ text: String) -> String {
     text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
   }
 
-  @Test(arguments: topics) func everyTopicFitsInto80Columns(_ topic: String) throws {
+  @Test(arguments: topics) func `every topic fits in 80 columns`(_ topic: String) throws {
     let result = try Program().run("help", topic)
     #expect(result.code == 0 && result.errors == "" && result.outputLines.count > 20)
     for line in result.outputLines where line.count > 80 { Issue.record("help \(topic): \(line)") }
   }
 
-  @Test func helpNamesTheTopicsAndStillExplainsSubcommands() throws {
+  @Test func `help lists the topics and still explains subcommands`() throws {
     let overview = flowed(try Program().run("help").output)
     #expect(overview.contains("`netsplit help TOPIC`"))
     #expect(overview.contains(Self.topics.joined(separator: ", ")))
@@ -32,15 +33,14 @@ import Testing
     #expect(try Program().run("help", "history", "check").output.contains("USAGE: netsplit history check"))
   }
 
-  @Test(arguments: ["key", "nonsense", "\u{1B}[2J"]) func anUnknownTopicNamesTheKnownOnes(
-    _ word: String
-  ) throws {
+  @Test(arguments: ["key", "nonsense", "\u{1B}[2J"])
+  func `the error for an unknown topic lists the valid ones`(_ word: String) throws {
     let result = try Program().run("help", word)
     #expect(result.code == 64 && result.output == "" && result.isPlain)
     #expect(result.errors.contains(Self.topics.joined(separator: ", ")), "\(result.errors)")
   }
 
-  @Test func keysAndCommandsTellTheWholeTable() throws {
+  @Test func `the keys and commands topics cover the whole command table`() throws {
     let keys = try help("keys")
     let commands = try help("commands")
     let json = try Program().run("keys", "--json").output
@@ -51,37 +51,39 @@ import Testing
       let title = try #require(row["title"] as? String)
       let command = try #require(row["command"] as? String)
       if !names.isEmpty { #expect(keys.contains("\(names.joined(separator: " ")) \(title)")) }
-      // A line that several keys give is told once.
+      // A command with several keys is only listed once, so don't look for this row's title.
       if !command.isEmpty { #expect(commands.contains(" \(command) "), "\(command)") }
     }
   }
 
-  @Test func commandsTopicListsEverySubcommandAndExitStatus() throws {
+  @Test func `the commands topic lists every subcommand and exit status`() throws {
     let commands = try help("commands")
     let overview = try Program().run("help").outputLines.drop { $0 != "SUBCOMMANDS:" }.dropFirst()
     let subcommands = overview.compactMap { $0.firstMatch(of: #/^  ([a-z]+) /#)?.output.1 }
     #expect(subcommands.count > 15)
     for subcommand in subcommands { #expect(commands.contains(" \(subcommand) "), "\(subcommand)") }
     for name in ["history check", "new lesson", "progress export"] { #expect(commands.contains(name)) }
-    let endings = try #require(commands.split(separator: "EXIT STATUS").last)
-    for status in ["0", "1", "2", "64", "65", "66", "69", "70"] { #expect(endings.contains(" \(status) ")) }
+    let exitStatuses = try #require(commands.split(separator: "EXIT STATUS").last)
+    for status in ["0", "1", "2", "64", "65", "66", "69", "70"] {
+      #expect(exitStatuses.contains(" \(status) "))
+    }
   }
 
-  @Test func historiesTellEveryModelAndEveryConsistency() throws {
+  @Test func `the histories topic lists every model and consistency level`() throws {
     let histories = try help("histories")
-    func known(_ arguments: String...) throws -> [Substring] {
+    func choices(_ arguments: String...) throws -> [Substring] {
       let errors = try Program().run(["history", "check", "x"] + arguments).errors
       let list = try #require(errors.firstMatch(of: #/expected one of ([a-z, -]+)/#)?.output.1)
       return list.split(separator: ", ").map { $0.prefix { $0 != "\n" } }
     }
     let names =
-      try known("--model", "?") + known("--model", "register", "--consistency", "?")
-      + known("--model", "list-append", "--consistency", "?")
+      try choices("--model", "?") + choices("--model", "register", "--consistency", "?")
+      + choices("--model", "list-append", "--consistency", "?")
     #expect(names.count > 25)
     for name in names { #expect(histories.contains(name), "\(name)") }
   }
 
-  @Test func filesTellWhatIsKeptAndEverySetting() throws {
+  @Test func `the files topic lists every saved file and setting`() throws {
     let files = try help("files")
     for name in ["progress", "recordings", "log", "copied", "config", "NETSPLIT_LESSONS"] {
       #expect(files.contains(name))
@@ -91,30 +93,30 @@ import Testing
     }
   }
 
-  @Test func terminalsTellEveryThemeAndHowItIsWithoutAScreen() throws {
+  @Test func `the terminals topic covers themes, glyphs and plain mode`() throws {
     let terminals = try help("terminals")
-    for words in ["dark, light, mono", "braille, plain, ascii", "NO_COLOR", "--plain", "OSC 52", "f12"] {
-      #expect(terminals.contains(words), "\(words)")
+    for phrase in ["dark, light, mono", "braille, plain, ascii", "NO_COLOR", "--plain", "OSC 52", "f12"] {
+      #expect(terminals.contains(phrase), "\(phrase)")
     }
   }
 
-  @Test func lessonTellsFencesAndConditions() throws {
+  @Test func `the lesson topic covers fences and conditions`() throws {
     let lesson = try Program().run("help", "lesson").output
-    for words in [
+    for phrase in [
       "```predict ID", "held(c, 2s)", "concurrent(a, b)", "500000 events", "M4: a timeout detects a crash",
     ] {
-      #expect(lesson.contains(words))
+      #expect(lesson.contains(phrase))
     }
   }
 
-  @Test(.long) func theLessonInTheReadmeForAuthorsProves() throws {
+  @Test(.long) func `the example lesson in the authoring guide passes check and prove`() throws {
     let program = try Program()
     let readme = try String(contentsOfFile: "\(Program.lessons)/README.md", encoding: .utf8)
     let example = try #require(readme.components(separatedBy: "````markdown\n").dropFirst().first)
     let lesson = try #require(example.components(separatedBy: "````").first)
     let path = try program.write("first.lesson.md", lesson)
-    let checked = try program.run("check", path)
-    let proved = try program.run("prove", path)
-    #expect(checked.code == 0 && proved.code == 0, "\(checked.errors)\(proved.errors)")
+    let checkResult = try program.run("check", path)
+    let proveResult = try program.run("prove", path)
+    #expect(checkResult.code == 0 && proveResult.code == 0, "\(checkResult.errors)\(proveResult.errors)")
   }
 }

@@ -4,7 +4,7 @@ import TUI
 import TestSupport
 import Testing
 
-/// The lessons from their first page to their last, with nothing but keys.
+/// Plays lessons from start to finish in a pseudo-terminal, using only the keyboard.
 @Suite(.timeLimit(.minutes(10))) struct LessonsByKeyTests {
   static let sizes = [Size(80, 24), Size(100, 30), Size(200, 60)]
 
@@ -12,7 +12,7 @@ import Testing
   static let goalReached = "Goal reached. Press Enter to continue."
   static let skip = "Press Enter again to skip"
 
-  /// Opens the course, and finds the lesson in the menu.
+  /// Launches netsplit and opens the lesson from the course menu.
   func begin(_ home: Home, _ lesson: LessonWording, _ size: Size) throws -> Pty {
     let pty = try home.visit(size: size)
     try wait(pty, forDone: 0)
@@ -24,13 +24,14 @@ import Testing
     try pty.wait(forText: lesson.title(ofStep: "hook"))
     return pty
   }
+
   private func wait(_ pty: Pty, forDone count: Int) throws {
     try pty.wait(for: "\(count) lessons done") {
       $0.text.firstMatch(of: #/(\d+) of \d+ lessons done/#).flatMap { Int($0.1) } == count
     }
   }
 
-  /// Leaves the finished lesson: the course counts it, and opens it afresh.
+  /// Quits from a finished lesson, checking that the menu counts it as done and that its recording replays.
   func leave(_ pty: Pty, _ home: Home) throws {
     try pty.wait(forText: "Lesson done.")
     pty.send("L")
@@ -41,7 +42,7 @@ import Testing
     #expect(replay.status == .exited(0), "\(replay.errors)")
   }
 
-  @Test(arguments: sizes) func `a node is crashed within three keys of launch`(_ size: Size) throws {
+  @Test(arguments: sizes) func `a learner can crash a node within three keys of launch`(_ size: Size) throws {
     let home = try Home()
     let pty = try home.visit(size: size)
     try wait(pty, forDone: 0)
@@ -54,8 +55,7 @@ import Testing
     #expect(try home.recording().contains(" crash n2\n"))
   }
 
-  @Test(.long, arguments: sizes) func `what-is-a-distributed-system is taken to its end`(_ size: Size) throws
-  {
+  @Test(.long, arguments: sizes) func `what-is-a-distributed-system can be completed`(_ size: Size) throws {
     let home = try Home()
     let lesson = try LessonWording(LessonWording.first)
     let pty = try begin(home, lesson, size)
@@ -93,7 +93,7 @@ import Testing
     try leave(pty, home)
   }
 
-  @Test(.long, arguments: sizes) func `unreliable-networks is taken to its end`(_ size: Size) throws {
+  @Test(.long, arguments: sizes) func `unreliable-networks can be completed`(_ size: Size) throws {
     let home = try Home()
     let lesson = try LessonWording(LessonWording.networks)
     let pty = try begin(home, lesson, size)
@@ -131,7 +131,7 @@ import Testing
     try leave(pty, home)
   }
 
-  @Test(.long, arguments: sizes) func `split-brain is taken to its end`(_ size: Size) throws {
+  @Test(.long, arguments: sizes) func `split-brain can be completed`(_ size: Size) throws {
     let home = try Home()
     let lesson = try LessonWording(LessonWording.splitBrain)
     let pty = try begin(home, lesson, size)
@@ -169,7 +169,7 @@ import Testing
 }
 
 extension Pty {
-  /// Presses Enter until the text appears, however many pages lie in between.
+  /// Presses Enter until `text` appears, however many pages that takes.
   func proceed(to text: String) throws {
     for _ in 0..<24 {
       try advance()
@@ -182,50 +182,54 @@ extension Pty {
   private func advance() throws {
     if !isPlaying { try press(Pty.enter) }
     if isPlaying {
-      // Frames come by themselves now, so that none of them answers the key.
+      // Frames arrive continuously during playback, so `press` couldn't tell which one responds to the key.
       send(Pty.enter)
       try wait(untilGone: Self.playing)
       try finishFrame()
     }
   }
-  /// Reads the rest of a frame. Acting on half of one would lead to an extra Enter.
+
+  /// Reads the rest of the current frame. Acting on a partial frame could send an extra Enter.
   private func finishFrame() throws {
     try settleSent()
     if !isPlaying { try settle() }
   }
+
   private var isPlaying: Bool { screen.text.contains(Self.playing) }
   private static var playing: String { "> PLAYING" }
 
-  /// Answers the next quiz with the option that starts with these words.
-  func answer(_ words: String) throws {
-    try choose(words)
+  /// Answers the next quiz with the option that starts with `prefix`.
+  func answer(_ prefix: String) throws {
+    try choose(prefix)
     try wait(forText: "Answered.")
   }
 
-  /// Goes to the next question, picks the option that starts with these words, rates it, and submits it.
-  func choose(_ words: String) throws {
-    for _ in 0..<24 where number(ofOption: words) == nil { try advance() }
-    let digit = try #require(number(ofOption: words), "no option '\(words)' on\n\(shown)")
+  /// Advances to the next question, picks the option that starts with `prefix`, sets a confidence, and
+  /// submits the answer.
+  func choose(_ prefix: String) throws {
+    for _ in 0..<24 where number(ofOption: prefix) == nil { try advance() }
+    let digit = try #require(number(ofOption: prefix), "no option '\(prefix)' on\n\(shown)")
     try type(String(digit), until: "Press Enter to submit")
     try press(Arrow.right.rawValue)
     send(Pty.enter)
     try wait(untilGone: "Press Enter to submit")
     try finishFrame()
   }
-  private func number(ofOption words: String) -> Character? {
+
+  private func number(ofOption prefix: String) -> Character? {
     let text = screen.text
-    return Array("123456789").first(where: { text.contains("\($0)  \(words)") })
+    return Array("123456789").first(where: { text.contains("\($0)  \(prefix)") })
   }
 
-  /// Sends a key and reads the whole frame that answers it.
+  /// Sends a key and reads the whole frame that it triggers.
   func press(_ key: String) throws {
-    let before = received.count
+    let byteCount = received.count
     send(key)
-    try wait(for: "an answer to \(key.debugDescription)") { _ in self.received.count > before }
+    try wait(for: "a response to \(key.debugDescription)") { _ in self.received.count > byteCount }
     if !isPlaying { try settle(seconds: 0.03) }
   }
 
-  /// Goes from event to event until the text is on the screen's head or foot.
+  /// Steps through events until `text` appears in the status text.
   func step(until text: String) throws {
     for _ in 0..<80 {
       try press(".")
@@ -234,7 +238,7 @@ extension Pty {
     try wait(for: "an event with '\(text)'", seconds: 0) { _ in false }
   }
 
-  /// Goes through the messages in flight to that one.
+  /// Cycles through the in-flight messages until the one called `name` is selected.
   func select(message name: String) throws {
     for _ in 0..<9 {
       try press("m")
@@ -243,16 +247,16 @@ extension Pty {
     try wait(for: "the message '\(name)' in flight", seconds: 0) { _ in false }
   }
 
-  /// Asks as a client, by the list of operations.
-  func operate(_ words: String, as sentence: String = "requests: write") throws {
+  /// Sends a client request by picking it from the request list, then waits for `confirmation`.
+  func operate(_ request: String, as confirmation: String = "requests: write") throws {
     try type("i", until: "Send a client request")
-    try wait(forText: words)  // the list may be half drawn
-    let row = try #require(screen.rows.first { $0.contains(words) && $0.contains("near") }, "\(shown)")
-    let number = try #require(row.split(separator: words)[0].last { $0.isNumber }, "\(shown)")
-    try type("\(number)", until: sentence)
+    try wait(forText: request)  // The list may only be partly drawn.
+    let row = try #require(screen.rows.first { $0.contains(request) && $0.contains("near") }, "\(shown)")
+    let number = try #require(row.split(separator: request)[0].last { $0.isNumber }, "\(shown)")
+    try type("\(number)", until: confirmation)
   }
 
-  /// The lines that say what happens, and the frames with the goal's count.
+  /// The title bar, the bottom three rows, and any panel borders that show the goal count.
   private var outline: String {
     let rows = screen.rows
     return ([rows[0]] + rows.suffix(3) + rows.filter { $0.contains(" of ") && $0.contains("╮") })

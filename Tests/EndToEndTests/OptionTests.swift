@@ -3,11 +3,12 @@ import Sampling
 import TestSupport
 import Testing
 
-/// An option either has its effect or is refused, and what an error quotes can't control the terminal.
+/// Options are never silently ignored, and input quoted in an error message can't control the terminal.
 @Suite struct OptionTests {
+  /// Text that would set the window title and clear the screen.
   private static let hostile = "x\u{1B}]0;title\u{7}\u{9B}2J"
 
-  /// The id and title of each step, read from the lesson's headings.
+  /// Returns the ID and title of each step of the split-brain lesson.
   private static func steps() throws -> [(id: Substring, title: Substring)] {
     try Program.lesson("05-consensus/25-split-brain").matches(of: #/\n## (\S+) · (.+)/#)
       .map { ($0.output.1, $0.output.2) }
@@ -22,7 +23,7 @@ import Testing
   }
 
   @Test(.long, arguments: ["nonsense", "0", "99", ""])
-  func `an unknown step is refused with a list of the steps`(_ name: String) throws {
+  func `the error for an unknown step lists the valid ones`(_ name: String) throws {
     let run = try Program().run("learn", "split-brain", "--step", name)
     #expect(run.code == 64 && run.output.isEmpty)
     for step in try Self.steps() { #expect(run.errors.contains(step.id), "\(run.errors)") }
@@ -34,7 +35,7 @@ import Testing
     "lessons --card split-brain --json", "chaos --join some.txt --seeds=3",
     "chaos ping-stream --digests --linearizable", "play ping-stream --until=1s/3",
   ])
-  func `an option that would be ignored is refused by name`(_ line: String) throws {
+  func `an option that would be ignored is an error that names it`(_ line: String) throws {
     let arguments = line.split(separator: " ").map(String.init)
     let run = try Program().run(arguments)
     let option = try #require(arguments.last?.prefix { $0 != "=" })

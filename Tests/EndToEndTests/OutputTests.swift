@@ -4,16 +4,17 @@ import TUI
 import TestSupport
 import Testing
 
-/// Full disks, closed pipes and homes that cannot be written.
+/// How netsplit copes with full disks, closed pipes and unwritable home folders.
 @Suite(.timeLimit(.minutes(10))) struct OutputTests {
-  /// Runs a line in a shell, in the folder of the program; `netsplit` stands for the program there.
+  /// Runs a shell command in the program's temporary folder. `netsplit` stands for the built executable.
   static func shell(_ line: String, in program: Program, _ environment: [String: String]? = nil) throws
     -> ProcessRun
   {
-    let usual = ["HOME": program.folder, "XDG_STATE_HOME": "\(program.folder)/state"]
+    let defaultEnvironment = ["HOME": program.folder, "XDG_STATE_HOME": "\(program.folder)/state"]
     let line = line.replacing("netsplit ", with: BuiltProgram.path("netsplit") + " ")
     return try ProcessRun(
-      ["/bin/sh", "-c", "cd \(program.folder); \(line)"], environment: environment ?? usual, seconds: 60)
+      ["/bin/sh", "-c", "cd \(program.folder); \(line)"], environment: environment ?? defaultEnvironment,
+      seconds: 60)
   }
 
   static let subcommands = [
@@ -31,23 +32,26 @@ import Testing
   ]
 
   @Test(.long, .enabled(if: isLinux, "needs /dev/full"), arguments: subcommands)
-  func `a full disk ends every subcommand with one sentence`(_ subcommand: String) throws {
-    for end in [">/dev/full", ">&-"] {
-      let result = try Self.shell("netsplit \(subcommand) \(end)", in: try ProgressCommandTests.program())
-      #expect(result.code == 66, "\(subcommand) \(end): \(result.errors)")
+  func `every subcommand exits with a one-line error if it cannot write its output`(_ subcommand: String)
+    throws
+  {
+    for redirection in [">/dev/full", ">&-"] {
+      let result = try Self.shell(
+        "netsplit \(subcommand) \(redirection)", in: try ProgressCommandTests.program())
+      #expect(result.code == 66, "\(subcommand) \(redirection): \(result.errors)")
       #expect(result.errorLines.count == 1, "\(result.errors)")
       #expect(result.errors.hasPrefix("netsplit: can't write to standard output: "), "\(result.errors)")
     }
   }
 
-  /// A parent may have ignored the signal for closed pipes, as some that start services do.
+  /// Some service managers start their children with SIGPIPE ignored, so we test that too.
   @Test(.long, arguments: ["", "trap '' PIPE; "])
-  func `a reader that has seen enough ends a subcommand quietly`(_ before: String) throws {
+  func `a subcommand exits quietly when its output pipe is closed`(_ setup: String) throws {
     let program = try ProgressCommandTests.program()
     for subcommand in [
       "keys", "chaos ping-stream --seeds 0...99", "learn what-is-a-distributed-system --plain", "help keys",
     ] {
-      let line = "\(before)(sleep 0.2; netsplit \(subcommand); echo $? >status) | true"
+      let line = "\(setup)(sleep 0.2; netsplit \(subcommand); echo $? >status) | true"
       let result = try Self.shell("\(line); sleep 0.1; cat status", in: program)
       #expect(result.errors == "", "\(subcommand): \(result.errors)")
       #expect(result.output == "\(128 + SIGPIPE)\n", "\(subcommand): \(result.output)")
@@ -55,9 +59,9 @@ import Testing
   }
 
   @Test(.enabled(if: isLinux, "needs /dev/full"))
-  func `an export goes into what the file is`() throws {
+  func `export writes through symlinks, pipes and devices without replacing them`() throws {
     let program = try ProgressCommandTests.program()
-    _ = try program.write("target", "old and longer than what comes: " + String(repeating: "x", count: 9999))
+    _ = try program.write("target", "longer than the export: " + String(repeating: "x", count: 9999))
     let result = try Self.shell(
       """
       ln -s target link; chmod 600 target; mkfifo pipe
@@ -67,60 +71,61 @@ import Testing
       netsplit progress export /dev/stdout | cat
       netsplit progress export /dev/full || echo status $?
       """, in: program)
-    let kept = ProgressCommandTests.kept
-    #expect(result.output == "\(kept)600\n\(kept)a pipe\na device\n\(kept)status 66\n")
+    let progress = ProgressCommandTests.kept
+    #expect(result.output == "\(progress)600\n\(progress)a pipe\na device\n\(progress)status 66\n")
     #expect(result.errors == "netsplit: cannot write /dev/full: No space left on device\n")
   }
 
   @Test(
     .enabled(if: isLinux, "needs /dev/full"),
     arguments: ["run ping-stream --trace", "run ping-stream --history"])
-  func `a file that cannot be filled is said with the reason`(_ subcommand: String) throws {
+  func `a failed write to an output file is reported with the reason`(_ subcommand: String) throws {
     let result = try Self.shell("netsplit \(subcommand) /dev/full", in: try Program())
     #expect(
       result.code == 66 && result.errors.contains("cannot write /dev/full: No space left"), "\(result.errors)"
     )
   }
 
-  @Test func `a new file on a full disk leaves nothing in the way`() throws {
+  @Test func `a failed write leaves no partial file behind`() throws {
     let program = try Program()
     let result = try Self.shell("ulimit -f 0; netsplit new lesson mine; ls mine*", in: program)
     #expect(result.errors.contains("cannot write mine.lesson.md: File too large\n"), "\(result.errors)")
     #expect(!FileManager.default.fileExists(atPath: "\(program.folder)/mine.lesson.md"))
   }
 
-  // MARK: The place of the learner
+  // MARK: Saved progress and recordings
 
-  @Test(.long) func `nobody hears that a place is kept that is not`() throws {
+  @Test(.long) func `netsplit never claims to have saved progress when it did not`() throws {
     let program = try Program()
-    let blocked = try program.write("file", "in the way")
-    let lesson = "printf 'next\\nquit\\n' | netsplit learn what-is-a-distributed-system --plain"
-    let places: [(String, [String: String]?)] = [
-      (lesson, ["HOME": program.folder, "XDG_STATE_HOME": blocked]), (lesson, [:]),
-      ("ulimit -f 0; \(lesson)", nil),
+    let blockingFile = try program.write("file", "in the way")
+    let command = "printf 'next\\nquit\\n' | netsplit learn what-is-a-distributed-system --plain"
+    let failingCases: [(String, [String: String]?)] = [
+      (command, ["HOME": program.folder, "XDG_STATE_HOME": blockingFile]), (command, [:]),
+      ("ulimit -f 0; \(command)", nil),
     ]
-    for (line, environment) in places {
+    for (line, environment) in failingCases {
       let result = try Self.shell(line, in: program, environment)
       #expect(result.code == 66 && result.errorLines.count == 1, "\(result.errors)")
       let farewell = "Progress wasn't saved. Run netsplit learn what-is-a-distributed-system --step "
       #expect(result.output.replacing("\n", with: " ").contains(farewell), "\(result.output)")
       #expect(!result.output.contains("Progress saved"), "\(result.output)")
     }
-    let kept = try Self.shell(lesson, in: program)
-    #expect(kept.code == 0 && kept.output.contains("Progress saved"), "\(kept.errors)")
+    let successfulRun = try Self.shell(command, in: program)
+    #expect(
+      successfulRun.code == 0 && successfulRun.output.contains("Progress saved"), "\(successfulRun.errors)")
   }
 
-  @Test func `a recording that the disk has no room for is said on the screen and at the end`() throws {
+  @Test func `a recording that does not fit on disk is reported on screen and at exit`() throws {
     let home = try Home()
-    // The limit is in half kilobytes. The picture needs a little of it too.
-    let recorded =
+    // `ulimit -f` counts 512-byte blocks. The limit also applies to the file that buffers screen output.
+    let paddedRecording =
       FilesTests.recorded + String(repeating: "# \(String(repeating: "x", count: 97))\n", count: 511)
     let name = "state/netsplit/recordings/full.netsplit"
     try FileManager.default.createDirectory(
       atPath: "\(home.folder)/state/netsplit/recordings", withIntermediateDirectories: true)
-    _ = try home.write(name, recorded)
-    let limited = "ulimit -f 100; exec \(Home.program)"
-    let pty = try Pty(["/bin/sh", "-c", limited], environment: home.environment, size: Size(150, 30))
+    _ = try home.write(name, paddedRecording)
+    let command = "ulimit -f 100; exec \(Home.program)"
+    let pty = try Pty(["/bin/sh", "-c", command], environment: home.environment, size: Size(150, 30))
     pty.needed = home
     try pty.wait(forText: "Resume")
     try pty.type("\r", until: "quit")
@@ -130,7 +135,7 @@ import Testing
     #expect(pty.screen.text.contains("netsplit: The recording of this run is incomplete"), "\(pty.shown)")
   }
 
-  @Test func `a planted link is not followed, and progress is private whatever the umask`() throws {
+  @Test func `a planted symlink is not followed, and progress is private with any umask`() throws {
     let program = try Program()
     _ = try program.write("file", ProgressCommandTests.kept)
     let result = try Self.shell(
@@ -142,20 +147,22 @@ import Testing
     #expect(result.output == "mine\n-rw-------\n", "\(result.errors)")
   }
 
-  @Test func `a pipe in the place of the progress is an error and no wait`() throws {
+  @Test func `a FIFO in place of the progress file is an error, not a hang`() throws {
     let line = "mkdir -p state/netsplit/; cd state/netsplit/; mkfifo progress; netsplit progress 3<>progress"
     let result = try Self.shell(line, in: try Program())
     #expect(result.code != 0 && result.errors.contains("a pipe"), "\(result.errors)")
   }
 
-  @Test func `an unknown language of the system changes no date`() throws {
+  @Test func `an unknown locale does not change the progress summary`() throws {
     let program = try ProgressCommandTests.program()
-    let usual = try Self.shell("netsplit progress", in: program)
-    let odd = try Self.shell("LANG=abcdefghijkl netsplit progress", in: program)
-    #expect(odd.code == 0 && odd.output == usual.output, "\(odd.errors)")
+    let defaultRun = try Self.shell("netsplit progress", in: program)
+    let unknownLocaleRun = try Self.shell("LANG=abcdefghijkl netsplit progress", in: program)
+    #expect(
+      unknownLocaleRun.code == 0 && unknownLocaleRun.output == defaultRun.output, "\(unknownLocaleRun.errors)"
+    )
   }
 
-  @Test func `without a home nothing is put where all users meet`() throws {
+  @Test func `without a home folder, nothing is saved in the shared temporary folder`() throws {
     let before = try Set(FileManager.default.contentsOfDirectory(atPath: "/tmp"))
     let program = try Program()
     let file = try program.write("file", ProgressCommandTests.kept)

@@ -3,12 +3,14 @@ import TUI
 import TestSupport
 import Testing
 
-/// Text that is pasted into the program, where every letter could be a key.
+/// Pasted text must never be treated as key presses.
 @Suite(.timeLimit(.minutes(10))) struct PastedTextTests {
   static let text = "question of the day\recho pasted into the shell\r"
+
+  /// Wraps text in the escape sequences for bracketed paste.
   static func marked(_ text: String) -> String { "\u{1B}[200~\(text)\u{1B}[201~" }
 
-  @Test func `in the course, pasted text does nothing`() throws {
+  @Test func `pasting into the course menu does nothing`() throws {
     let pty = try Home().visit()
     try pty.wait(forText: "lessons done")
     try pty.type(Self.marked(Self.text), until: "You can't paste here.")
@@ -17,7 +19,7 @@ import Testing
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test func `in a run, pasted lines stand in the prompt one after another until Enter runs them`() throws {
+  @Test func `pasted lines appear in the prompt one at a time and wait for Enter`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
     pty.send(Self.marked("# a failure\r\n:seek 2s\r\ncrash n2\r\n\r\nrestart n2"))
@@ -34,7 +36,7 @@ import Testing
     pty.expect("DOWN")
   }
 
-  @Test func `a pasted line that is no command stays to be corrected`() throws {
+  @Test func `an invalid pasted command stays in the prompt for editing`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
     try pty.type(Self.marked(Self.text), until: ":question of the day")
@@ -44,7 +46,7 @@ import Testing
     #expect(pty.clock == 0)
   }
 
-  @Test func `what is pasted into a line that is being typed becomes a part of it`() throws {
+  @Test func `pasting into an open prompt adds to the line`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
     try pty.type(":seek ", until: ":seek")
@@ -52,8 +54,8 @@ import Testing
     try pty.type("\r", until: "00:03.000")
   }
 
-  /// The shell must not get it, also from a terminal that does not mark it.
-  @Test func `text behind the key that leaves is not run by the shell`() throws {
+  /// The Linux console has no bracketed paste, so the leading q quits and the rest has to be discarded.
+  @Test func `pasted text after a quit key never reaches the shell`() throws {
     let home = try Home(["TERM": "linux"])
     let (shell, _) = try home.visitFromShell("", then: "; stty -icanon min 0 time 3; echo \"got:$(cat):\"")
     try shell.wait(forText: "lessons done")

@@ -4,9 +4,9 @@ import TUI
 import TestSupport
 import Testing
 
-/// Lessons without a screen: by `--plain`, through pipes, and on terminals that can only print.
+/// Lessons in plain mode: with `--plain`, through pipes, and on terminals without cursor addressing.
 @Suite(.timeLimit(.minutes(10))) struct PlainTests {
-  /// The lines that take the first lesson to its end. Spare blank lines before a question do no harm.
+  /// The input that completes the first lesson. Extra blank lines before a question are harmless.
   static let lines: [String] = [
     "seek 1s", "crash n2", "seek +2s",
     "", "", "", "", "", "1", "3", "", "", "", "", "", "answer 2 sure 3",
@@ -16,47 +16,51 @@ import Testing
     "answer 1", "", "", "", "", "", "", "answer 1", "", "", "", "",
   ]
 
+  /// Runs `netsplit learn` with `lines` as standard input.
   static func learn(
-    _ home: Home, _ arguments: [String], _ lines: [String], _ changes: [String: String] = [:]
+    _ home: Home, _ arguments: [String], _ lines: [String], _ overrides: [String: String] = [:]
   ) throws -> ProcessRun {
     try ProcessRun(
-      [Home.program, "learn"] + arguments, environment: home.environment.merging(changes) { $1 },
+      [Home.program, "learn"] + arguments, environment: home.environment.merging(overrides) { $1 },
       input: lines.map { $0 + "\n" }.joined())
   }
 
   @Test(.long, arguments: [["what-is-a-distributed-system"], ["what-is-a-distributed-system", "--plain"]])
-  func `a lesson is taken through a pipe, twice with the same words`(_ arguments: [String]) throws {
+  func `a lesson can be completed through a pipe, with reproducible output`(_ arguments: [String]) throws {
     let home = try Home()
-    let other = try Home()
+    let otherHome = try Home()
     let run = try Self.learn(home, arguments, Self.lines)
     #expect(run.status == .exited(0) && run.errors.isEmpty, "\(run.errors)")
     let title = try LessonWording(LessonWording.first).title
     #expect(run.output.contains("Lesson done: \(title)"), "\(run.output)")
     #expect(run.output.contains("> op user read greeting\nuser requests: read greeting.\n"))
     #expect(run.isPlain && run.outputLines.allSatisfy { $0.hasPrefix("> ") || $0.count <= 72 })
-    #expect(try Self.learn(other, arguments, Self.lines).output == run.output)
+    #expect(try Self.learn(otherHome, arguments, Self.lines).output == run.output)
     let progress = try String(contentsOfFile: "\(home.folder)/state/netsplit/progress", encoding: .utf8)
     #expect(progress.contains("done what-is-a-distributed-system"))
     let replay = try home.run(["replay", "--headless"] + home.recordings)
     #expect(replay.status == .exited(0), "\(replay.errors)")
   }
 
-  @Test func `lines that end in the middle keep the place, wrong ones change nothing`() throws {
+  @Test func `progress is saved when input ends, and invalid commands change nothing`() throws {
     let home = try Home()
     let lesson = try LessonWording(LessonWording.first)
     let lines = ["crsh", "crash n9", "answer 1 sure 3", "next"]
-    let first = try Self.learn(home, ["what-is-a-distributed-system", "--step", "predict"], lines)
-    #expect(first.status == .exited(0))
-    #expect(first.output.contains("\"crsh\" isn't a command; did you mean \"crash\"?"), "\(first.output)")
-    let place = lesson.place(ofStep: "see")
-    let farewell = "Run netsplit learn what-is-a-distributed-system to resume at step \(place). "
-    #expect(first.output.replacing("\n", with: " ").hasSuffix("Progress saved. \(farewell)"))
-    let second = try Self.learn(home, ["what-is-a-distributed-system"], ["next"])
+    let firstRun = try Self.learn(home, ["what-is-a-distributed-system", "--step", "predict"], lines)
+    #expect(firstRun.status == .exited(0))
+    #expect(
+      firstRun.output.contains("\"crsh\" isn't a command; did you mean \"crash\"?"), "\(firstRun.output)")
+    let resumePosition = lesson.place(ofStep: "see")
+    let farewell = "Run netsplit learn what-is-a-distributed-system to resume at step \(resumePosition). "
+    #expect(firstRun.output.replacing("\n", with: " ").hasSuffix("Progress saved. \(farewell)"))
+    let secondRun = try Self.learn(home, ["what-is-a-distributed-system"], ["next"])
     let title = lesson.title(ofStep: "see")
-    let earlier = lesson.place(ofStep: "predict")
-    #expect(second.output.contains("Step \(place): \(title)") && !second.output.contains("Step \(earlier)"))
-    #expect(second.output.replacing("\n", with: " ").contains("your answer)"), "\(second.output)")
-    // The screen goes on where narration was left.
+    let startPosition = lesson.place(ofStep: "predict")
+    #expect(
+      secondRun.output.contains("Step \(resumePosition): \(title)")
+        && !secondRun.output.contains("Step \(startPosition)"))
+    #expect(secondRun.output.replacing("\n", with: " ").contains("your answer)"), "\(secondRun.output)")
+    // Full-screen mode resumes where plain mode left off.
     let pty = try home.visit(["learn", "what-is-a-distributed-system"])
     try pty.wait(forText: title)
     pty.send("q")
@@ -66,7 +70,7 @@ import Testing
   }
 
   @Test(arguments: ["dumb", "no-such-terminal"])
-  func `a terminal that can only print tells the lesson`(_ name: String) throws {
+  func `a dumb or unknown terminal falls back to plain mode`(_ name: String) throws {
     let home = try Home(["TERM": name])
     let pty = try home.visit(["learn", "split-brain"], size: Size(60, 100))
     try pty.wait(forText: "(No screen: the terminal type '\(name)'")
@@ -77,40 +81,40 @@ import Testing
     pty.send("\u{3}")
     #expect(try pty.exitStatus() == .exited(0))
     pty.expect("Progress saved")
-    #expect(!pty.received.contains(27))
+    #expect(!pty.received.contains(0x1B))
     #expect(pty.screen.rows.allSatisfy { $0.trimmed.count <= 60 })
   }
 
-  @Test func `the end of input and quit leave with 0`() throws {
+  @Test func `end of input and quit both exit with 0`() throws {
     for keys in ["\u{4}", "quit\n"] {
       let pty = try Home().visit(["learn", "split-brain", "--plain"])
       try pty.wait(forText: "Press Enter to continue.")
       pty.send(keys)
       #expect(try pty.exitStatus() == .exited(0))
       #expect(pty.screen.text.contains("Progress saved"), "\(pty.shown)")
-      #expect(!pty.screen.isAlternate && !pty.received.contains(27))
+      #expect(!pty.screen.isAlternate && !pty.received.contains(0x1B))
     }
   }
 
-  @Test func `a lesson that is not there is an error as on the screen`() throws {
+  @Test func `a missing or invalid lesson fails as it does in full-screen mode`() throws {
     let home = try Home()
     #expect(try Self.learn(home, ["helo-nodes", "--plain"], []).status == .exited(64))
-    let bad = try home.write(
+    let invalidFile = try home.write(
       "01-bad.lesson.md", "---\nid: bad\ntitle: Bad\nchapter: 1\nminutes: 1\n---\n\n## a\n")
     let run = try Self.learn(home, ["bad", "--plain", "--lessons", home.folder], [])
-    #expect(run.status == .exited(65) && run.errors.contains(bad), "\(run.errors)")
+    #expect(run.status == .exited(65) && run.errors.contains(invalidFile), "\(run.errors)")
   }
 
-  @Test func `without UTF-8 there is only ASCII`() throws {
+  @Test func `the output is ASCII in a locale without UTF-8`() throws {
     let lines = Self.lines.prefix(12) + ["é", "status n1>n2"]
     let run = try Self.learn(
       try Home(), ["what-is-a-distributed-system", "--plain"], Array(lines), ["LC_ALL": "C", "LANG": ""])
     #expect(run.status == .exited(0))
-    #expect(run.output.utf8.allSatisfy { $0 == 10 || (32..<127).contains($0) })
+    #expect(run.output.utf8.allSatisfy { $0 == UInt8(ascii: "\n") || (32..<127).contains($0) })
     #expect(run.output.contains("n1 -> n2, link"), "\(run.output)")
   }
 
-  @Test(.long) func `a script that is stopped by a signal ends by it, and what it did is kept`() throws {
+  @Test(.long) func `a signal ends a scripted lesson after its progress is saved`() throws {
     let home = try Home()
     let script =
       "(printf 'answer 2 sure 3\\nplay\\n'; sleep 4) | \(Home.program) "
@@ -123,7 +127,7 @@ import Testing
     #expect(progress.contains("at what-is-a-distributed-system see"))
   }
 
-  @Test func `the other subcommands still need a screen`() throws {
+  @Test func `the course menu still needs a capable terminal`() throws {
     let run = try Self.learn(try Home(), ["--help"], [])
     #expect(run.status == .exited(0) && run.output.contains("--plain"))
     let course = try Home(["TERM": "dumb"]).visit(["course"], size: Size(200, 24))

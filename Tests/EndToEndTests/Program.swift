@@ -1,7 +1,7 @@
 import Foundation
 import TestSupport
 
-/// The built program, run without a terminal in a folder of its own that is gone with the test.
+/// Runs the built executable without a terminal, in a temporary home folder that's deleted afterward.
 final class Program {
   let folder: String
 
@@ -9,43 +9,55 @@ final class Program {
     folder = NSTemporaryDirectory() + "netsplit-\(UUID().uuidString)"
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
   }
+
   deinit { try? FileManager.default.removeItem(atPath: folder) }
 
   func run(_ arguments: String..., environment: [String: String] = [:]) throws -> ProcessRun {
     try run(arguments, environment: environment)
   }
+
   func run(_ arguments: [String], environment: [String: String] = [:]) throws -> ProcessRun {
-    let own = ["HOME": folder, "XDG_STATE_HOME": "\(folder)/state", "XDG_DATA_HOME": "\(folder)/data"]
+    let defaults = ["HOME": folder, "XDG_STATE_HOME": "\(folder)/state", "XDG_DATA_HOME": "\(folder)/data"]
     return try ProcessRun(
-      [BuiltProgram.path("netsplit")] + arguments, environment: own.merging(environment) { $1 }, seconds: 120)
+      [BuiltProgram.path("netsplit")] + arguments, environment: defaults.merging(environment) { $1 },
+      seconds: 120)
   }
 
-  /// Writes a file and gives its path.
+  /// Writes a file in the temporary folder and returns its path.
   func write(_ name: String, _ bytes: Data) throws -> String {
     let path = "\(folder)/\(name)"
     try bytes.write(to: URL(fileURLWithPath: path))
     return path
   }
+
   func write(_ name: String, _ text: String) throws -> String { try write(name, Data(text.utf8)) }
 
-  /// The folder of the lessons of the project.
+  /// The path of the project's `lessons` folder.
   static let lessons =
     URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "lessons").path
+
+  /// Returns the source of a lesson, given its path in `lessons` without the extension.
   static func lesson(_ path: String) throws -> String {
     try String(contentsOfFile: "\(lessons)/\(path).lesson.md", encoding: .utf8)
   }
 }
 
 extension ProcessRun {
+  /// The exit code, or nil if the process didn't exit normally.
   var code: Int32? { if case .exited(let code) = status { Int32(code) } else { nil } }
   var outputLines: [Substring] { output.split(separator: "\n") }
   var errorLines: [Substring] { errors.split(separator: "\n") }
-  /// Whether nothing in it could be obeyed by a terminal.
+
+  /// Whether both output streams are free of control characters and bidirectional overrides, apart from
+  /// newlines.
   var isPlain: Bool {
-    (output + errors).unicodeScalars.allSatisfy {
-      $0 == "\n"
-        || $0.value >= 32 && !(0x7F...0x9F).contains($0.value) && !(0x202A...0x202E).contains($0.value)
+    (output + errors).unicodeScalars.allSatisfy { scalar in
+      switch scalar.value {
+      case 0x00...0x1F: scalar == "\n"
+      case 0x7F...0x9F, 0x202A...0x202E: false
+      default: true
+      }
     }
   }
 }

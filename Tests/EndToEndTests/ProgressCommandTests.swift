@@ -3,7 +3,7 @@ import Sampling
 import TestSupport
 import Testing
 
-/// Progress, review and statistics from the command line.
+/// The `progress`, `review` and `stats` subcommands.
 @Suite(.timeLimit(.minutes(10))) struct ProgressCommandTests {
   static let kept = """
     netsplit progress 2
@@ -16,6 +16,7 @@ import Testing
 
     """
 
+  /// Returns a program whose progress file contains `text`, or that has no progress file if it's nil.
   static func program(_ text: String? = kept) throws -> Program {
     let program = try Program()
     guard let text else { return program }
@@ -24,11 +25,13 @@ import Testing
     _ = try program.write("state/netsplit/progress", text)
     return program
   }
+
+  /// Returns the contents of a file in the program's folder, by default the progress file.
   static func text(_ program: Program, _ name: String = "state/netsplit/progress") -> String? {
     try? String(contentsOfFile: "\(program.folder)/\(name)", encoding: .utf8)
   }
 
-  @Test func withoutASubcommandProgressIsSummedUp() throws {
+  @Test func `progress without a subcommand prints a summary`() throws {
     let result = try Self.program().run("progress")
     #expect(result.code == 0 && result.errors == "")
     #expect(
@@ -38,33 +41,36 @@ import Testing
         split-brain                   at rule
 
         """)
-    let former = Self.kept.replacing("what-is-a-distributed-system", with: "hello-nodes")
-    #expect(try Self.program(former).run("progress").output == result.output)
-    let fresh = try Self.program(nil).run("progress")
-    #expect(fresh.code == 0 && fresh.output == "You haven't started any lessons yet.\n")
+    let legacyProgress = Self.kept.replacing("what-is-a-distributed-system", with: "hello-nodes")
+    #expect(try Self.program(legacyProgress).run("progress").output == result.output)
+    let firstRun = try Self.program(nil).run("progress")
+    #expect(firstRun.code == 0 && firstRun.output == "You haven't started any lessons yet.\n")
     #expect(try Self.program().run("progress", "exprot").code == 64)
   }
 
-  @Test func whatIsExportedIsImportedElsewhereAndOnce() throws {
-    let here = try Self.program()
-    let printed = try here.run("progress", "export")
-    #expect(printed.code == 0 && printed.output == Self.kept)
-    let file = "\(here.folder)/mine"
-    #expect(try here.run("progress", "export", file).code == 0)
-    #expect(Self.text(here, "mine") == Self.kept)
-    let there = try Self.program(
+  @Test func `exported progress can be imported elsewhere, and importing is idempotent`() throws {
+    let source = try Self.program()
+    let exportResult = try source.run("progress", "export")
+    #expect(exportResult.code == 0 && exportResult.output == Self.kept)
+    let file = "\(source.folder)/mine"
+    #expect(try source.run("progress", "export", file).code == 0)
+    #expect(Self.text(source, "mine") == Self.kept)
+    let destination = try Self.program(
       "netsplit progress 2\ndone split-brain\n"
         + "answer split-brain why 3 sure 2 wrong check day 10001 finished 0\n")
-    let taken = try there.run("progress", "import", file)
-    #expect(taken.code == 0 && taken.output == "Imported: 1 lesson done, 4 answers.\n", "\(taken.errors)")
-    let merged = try #require(Self.text(there))
-    #expect(merged.contains("done split-brain\nat split-brain rule\ndone what-is-a-distributed-system\n"))
-    #expect(merged.hasSuffix("answer split-brain why 2 sure 1 right check day 10002 finished 1\n"))
-    let again = try there.run("progress", "import", file)
-    #expect(again.output == "Imported: 0 lessons done, 0 answers.\n" && Self.text(there) == merged)
-    let fresh = try Self.program(nil)
-    #expect(try fresh.run("progress", "import", file).code == 0)
-    #expect(Self.text(fresh) == Self.kept)
+    let importResult = try destination.run("progress", "import", file)
+    #expect(
+      importResult.code == 0 && importResult.output == "Imported: 1 lesson done, 4 answers.\n",
+      "\(importResult.errors)")
+    let mergedText = try #require(Self.text(destination))
+    #expect(mergedText.contains("done split-brain\nat split-brain rule\ndone what-is-a-distributed-system\n"))
+    #expect(mergedText.hasSuffix("answer split-brain why 2 sure 1 right check day 10002 finished 1\n"))
+    let secondImport = try destination.run("progress", "import", file)
+    #expect(
+      secondImport.output == "Imported: 0 lessons done, 0 answers.\n" && Self.text(destination) == mergedText)
+    let emptyDestination = try Self.program(nil)
+    #expect(try emptyDestination.run("progress", "import", file).code == 0)
+    #expect(Self.text(emptyDestination) == Self.kept)
   }
 
   @Test(arguments: [
@@ -72,35 +78,38 @@ import Testing
     ("netsplit progress 2\ndone a\nanswer a p1 0\n", "3:13: expected the number of an option"),
     ("netsplit progress 2\ndone a", "2:1: the last line is incomplete"), ("", "1:1: the file is empty"),
     ("---\nid: a\n", "1:1: expected \"netsplit progress 5\" in the first line"),
-  ]) func whatIsDamagedOrNewerIsRefusedWithItsPlace(_ text: String, _ expected: String) throws {
+  ])
+  func `a damaged or newer file is rejected with the error's location`(_ text: String, _ message: String)
+    throws
+  {
     let program = try Self.program()
     let file = try program.write("other", text)
     let result = try program.run("progress", "import", file)
-    #expect(result.code == 65 && result.errors.hasPrefix("\(file):\(expected)"), "\(result.errors)")
+    #expect(result.code == 65 && result.errors.hasPrefix("\(file):\(message)"), "\(result.errors)")
     #expect(Self.text(program) == Self.kept)
     // Read-only subcommands leave the learner's file untouched.
-    let own = try Self.program(text)
+    let damagedProgram = try Self.program(text)
     for subcommand in [["progress"], ["progress", "export"], ["stats"]] {
-      let result = try own.run(subcommand)
-      #expect(result.code == 65 && result.errors.contains("/progress:\(expected)"), "\(result.errors)")
+      let result = try damagedProgram.run(subcommand)
+      #expect(result.code == 65 && result.errors.contains("/progress:\(message)"), "\(result.errors)")
     }
-    #expect(Self.text(own) == text)
+    #expect(Self.text(damagedProgram) == text)
   }
 
-  @Test func missingFilesAndFoldersAreSaid() throws {
+  @Test func `missing files and unwritable folders are reported`() throws {
     let program = try Self.program()
     #expect(try program.run("progress", "import", "\(program.folder)/none").code == 66)
     #expect(try program.run("progress", "import").code == 64)
     #expect(try program.run("progress", "export", "\(program.folder)/no/where").code == 66)
     #expect(try Self.program(nil).run("progress", "export").code == 66)
-    let blocked = try Self.program(nil)
-    _ = try blocked.write("state", "in the way")
-    let file = try blocked.write("other", Self.kept)
-    let result = try blocked.run("progress", "import", file)
+    let blockedProgram = try Self.program(nil)
+    _ = try blockedProgram.write("state", "in the way")
+    let file = try blockedProgram.write("other", Self.kept)
+    let result = try blockedProgram.run("progress", "import", file)
     #expect(result.code == 66 && result.errors.contains("isn't writable"))
   }
 
-  @Test func importingBesideADamagedFileKeepsThatAside() throws {
+  @Test func `importing backs up a damaged progress file`() throws {
     let program = try Self.program("netsplit progress 9\nnews\n")
     let result = try program.run("progress", "import", try program.write("other", Self.kept))
     #expect(result.code == 0 && result.errors.contains("it was saved as"), "\(result.errors)")
@@ -108,25 +117,26 @@ import Testing
     #expect(Self.text(program, "state/netsplit/progress.kept-1") == "netsplit progress 9\nnews\n")
   }
 
-  @Test func aResetForgetsAndSaysWhereTheCopyIs() throws {
+  @Test func `reset clears progress and says where the backup is`() throws {
     let program = try Self.program()
-    let copy = "\(program.folder)/state/netsplit/progress.kept-1"
-    let one = try program.run("progress", "reset", "--lesson", "what-is-a-distributed-system")
+    let backupPath = "\(program.folder)/state/netsplit/progress.kept-1"
+    let lessonReset = try program.run("progress", "reset", "--lesson", "what-is-a-distributed-system")
     #expect(
-      one.code == 0 && one.output == "Reset: what-is-a-distributed-system. A backup is in \(copy).\n")
-    #expect(try String(contentsOfFile: copy, encoding: .utf8) == Self.kept)
+      lessonReset.code == 0
+        && lessonReset.output == "Reset: what-is-a-distributed-system. A backup is in \(backupPath).\n")
+    #expect(try String(contentsOfFile: backupPath, encoding: .utf8) == Self.kept)
     #expect(
       Self.text(program) == "netsplit progress 2\nat split-brain rule\n"
         + "answer split-brain why 2 sure 1 right check day 10002 finished 1\n")
-    let wrong = try program.run("progress", "reset", "--lesson", "split-brian")
-    #expect(wrong.code == 64 && wrong.errors.contains("did you mean \"split-brain\"?"))
+    let misspelledReset = try program.run("progress", "reset", "--lesson", "split-brian")
+    #expect(misspelledReset.code == 64 && misspelledReset.errors.contains("did you mean \"split-brain\"?"))
     #expect(try program.run("progress", "reset").output.hasPrefix("Reset: all progress."))
     #expect(Self.text(program) == "netsplit progress 2\n")
-    let nothing = try Self.program(nil).run("progress", "reset")
-    #expect(nothing.code == 0 && nothing.output == "There was nothing to reset.\n")
+    let emptyReset = try Self.program(nil).run("progress", "reset")
+    #expect(emptyReset.code == 0 && emptyReset.output == "There was nothing to reset.\n")
   }
 
-  @Test func programsAtOnceLoseNothingOfEachOther() async throws {
+  @Test func `concurrent imports lose nothing`() async throws {
     let program = try Self.program(nil)
     let path = BuiltProgram.path("netsplit")
     let folder = program.folder
@@ -146,30 +156,30 @@ import Testing
     for name in names { #expect(text.contains("done \(name)\nat \(name) see\n"), "\(text)") }
   }
 
-  @Test(.long) func aProgramThatIsKilledLeavesAWholeFileAndHoldsNobodyUp() throws {
+  @Test(.long) func `a killed import leaves a valid file and no stale lock`() throws {
     let program = try Self.program()
     let path = BuiltProgram.path("netsplit")
     let folder = program.folder
     let environment = ["HOME": folder, "XDG_STATE_HOME": "\(folder)/state"]
-    var text = Self.kept
+    var previousText = Self.kept
     for attempt in 1...40 {
       let file = try program.write("other", "netsplit progress 2\ndone lesson-\(attempt)\n")
-      // It takes some thousandths of a second; where it is killed is left to chance.
+      // An import takes a few milliseconds, so these timeouts kill it at a variety of points.
       let run = try ProcessRun(
         [path, "progress", "import", file], environment: environment, seconds: 0.0005 * Double(attempt))
-      let now = try #require(Self.text(program))
-      #expect(now.hasPrefix("netsplit progress 2\n") && now.hasSuffix("\n"), "\(now)")
-      let isTaken = now.contains("done lesson-\(attempt)\n")
-      #expect(isTaken || now == text, "\(attempt): \(now)")
-      #expect(isTaken || run.code != 0, "\(attempt)")
-      text = now
+      let currentText = try #require(Self.text(program))
+      #expect(currentText.hasPrefix("netsplit progress 2\n") && currentText.hasSuffix("\n"), "\(currentText)")
+      let wasImported = currentText.contains("done lesson-\(attempt)\n")
+      #expect(wasImported || currentText == previousText, "\(attempt): \(currentText)")
+      #expect(wasImported || run.code != 0, "\(attempt)")
+      previousText = currentText
     }
     #expect(try program.run("progress").code == 0)
     #expect(try program.run("progress", "import", "\(folder)/other").code == 0)
     #expect(Self.text(program)?.contains("done lesson-40\n") == true)
   }
 
-  @Test(.long) func twoLessonsTakenAtOnceAreBothKept() async throws {
+  @Test(.long) func `two lessons taken concurrently both save their progress`() async throws {
     let program = try Self.program(nil)
     let path = BuiltProgram.path("netsplit")
     let folder = program.folder
@@ -193,7 +203,7 @@ import Testing
     }
   }
 
-  @Test func statsCountOptionsByConfidenceAndSayHowOftenCertaintyWasRight() throws {
+  @Test func `stats counts answers by confidence and reports calibration`() throws {
     let program = try Self.program()
     let result = try program.run("stats")
     #expect(result.code == 0 && result.errors == "")
@@ -218,7 +228,7 @@ import Testing
     #expect(try Self.program(nil).run("stats").output == "You haven't answered any questions yet.\n")
   }
 
-  @Test func whatIsDueIsAskedLineByLineAndKept() throws {
+  @Test func `a plain review asks the due questions and saves the answers`() throws {
     let program = try Self.program()
     let environment = [
       "HOME": program.folder, "XDG_STATE_HOME": "\(program.folder)/state",
@@ -228,9 +238,10 @@ import Testing
       try ProcessRun(
         [BuiltProgram.path("netsplit"), "review", "--plain"], environment: environment, input: input)
     }
-    let first = try review("1\n2\n\nquit\n")
-    #expect(first.code == 0 && first.errors == "", "\(first.errors)")
-    #expect(first.output.contains("Question 1 of 3.") && first.output.contains("Question 2 of 3."))
+    let firstReview = try review("1\n2\n\nquit\n")
+    #expect(firstReview.code == 0 && firstReview.errors == "", "\(firstReview.errors)")
+    #expect(
+      firstReview.output.contains("Question 1 of 3.") && firstReview.output.contains("Question 2 of 3."))
     let text = try #require(Self.text(program))
     #expect(
       text.contains(#/answer what-is-a-distributed-system why [123] sure 2 (right|wrong) review day/#),
@@ -240,9 +251,9 @@ import Testing
   }
 }
 
-/// The review on a terminal.
+/// Reviews and saved progress in full-screen mode.
 @Suite(.timeLimit(.minutes(10))) struct ReviewOnScreenTests {
-  @Test func aQuestionIsAnsweredFromTheMenuAndTheFileHasIt() throws {
+  @Test func `a review opens from the menu and saves its answers`() throws {
     let home = try Home()
     try FileManager.default.createDirectory(
       atPath: "\(home.folder)/state/netsplit", withIntermediateDirectories: true)
@@ -261,26 +272,26 @@ import Testing
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test func progressUnderFormerLessonIDsIsMigratedWhenTheProgramOpens() throws {
+  @Test func `progress under former lesson IDs is migrated at launch`() throws {
     let home = try Home()
     try FileManager.default.createDirectory(
       atPath: "\(home.folder)/state/netsplit", withIntermediateDirectories: true)
-    let current = ProgressCommandTests.kept.replacing(
+    let currentProgress = ProgressCommandTests.kept.replacing(
       "at split-brain rule", with: "at unreliable-networks see")
-    let former = current.replacing("what-is-a-distributed-system", with: "hello-nodes")
+    let legacyProgress = currentProgress.replacing("what-is-a-distributed-system", with: "hello-nodes")
       .replacing("unreliable-networks", with: "misbehaving-network")
-    let file = try home.write("state/netsplit/progress", former)
+    let file = try home.write("state/netsplit/progress", legacyProgress)
     let pty = try home.visit()
     try pty.wait(forText: "Review (3 due)")
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
-    #expect(try String(contentsOfFile: file, encoding: .utf8) == current)
-    let place = try LessonWording(LessonWording.networks).place(ofStep: "see")
-    let resumed = try PlainTests.learn(home, ["unreliable-networks"], [])
-    #expect(resumed.output.contains("Step \(place): "), "\(resumed.output)")
+    #expect(try String(contentsOfFile: file, encoding: .utf8) == currentProgress)
+    let position = try LessonWording(LessonWording.networks).place(ofStep: "see")
+    let resumedRun = try PlainTests.learn(home, ["unreliable-networks"], [])
+    #expect(resumedRun.output.contains("Step \(position): "), "\(resumedRun.output)")
   }
 
-  @Test func aDamagedFileIsKeptAsideAndSaidWhenTheProgramOpens() throws {
+  @Test func `a damaged progress file is backed up and reported at launch`() throws {
     let home = try Home()
     try FileManager.default.createDirectory(
       atPath: "\(home.folder)/state/netsplit", withIntermediateDirectories: true)

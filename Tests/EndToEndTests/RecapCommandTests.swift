@@ -10,19 +10,19 @@ import Testing
     #expect(run.code == 0 && run.errors == "", "\(run.errors)")
     #expect(run.isPlain && run.output.hasPrefix("\(lesson.title)\n"), "\(run.output)")
     let headings = lesson.lines.filter { $0.hasPrefix("### ") }.map { String($0.dropFirst(4)) }
-    let printed = run.output.components(separatedBy: "\n").filter { headings.contains($0) }
-    #expect(!headings.isEmpty && printed == headings, "\(run.output)")
+    let printedHeadings = run.output.components(separatedBy: "\n").filter { headings.contains($0) }
+    #expect(!headings.isEmpty && printedHeadings == headings, "\(run.output)")
     #expect(!run.output.contains("```") && !run.output.contains("**"), "\(run.output)")
   }
 
-  @Test func `a former id prints the same recap`() throws {
+  @Test func `a former ID prints the same recap`() throws {
     let home = try Home()
-    let current = try home.run(["recap", "what-is-a-distributed-system"])
-    let former = try home.run(["recap", "hello-nodes"])
-    #expect(former.code == 0 && former.output == current.output, "\(former.errors)")
+    let currentRun = try home.run(["recap", "what-is-a-distributed-system"])
+    let legacyRun = try home.run(["recap", "hello-nodes"])
+    #expect(legacyRun.code == 0 && legacyRun.output == currentRun.output, "\(legacyRun.errors)")
   }
 
-  @Test func `an unknown id is refused with a suggestion`() throws {
+  @Test func `an unknown ID is an error with a suggestion`() throws {
     let run = try Home().run(["recap", "split-brian"])
     #expect(run.code == 64 && run.output == "")
     #expect(run.errors.contains("did you mean \"split-brain\"?"), "\(run.errors)")

@@ -2,12 +2,14 @@ import Foundation
 import TestSupport
 import Testing
 
+/// The report that `netsplit run` prints, as text and as JSON.
 @Suite struct RunReportTests {
   private struct Report: Decodable {
     struct Ignored: Decodable {
       let atMicroseconds: Int
       let command: String
     }
+
     let metrics: [String: Int]
     let ignoredCommands: [Ignored]
   }
@@ -26,17 +28,17 @@ import Testing
     let (lines, report) = try run("ping-stream", script: script)
     #expect(report.ignoredCommands.map(\.command) == ["thaw n1", "heal", "restart n2"])
     #expect(report.ignoredCommands.map(\.atMicroseconds) == [1_000_000, 2_000_000, 9_000_000])
-    for ignored in report.ignoredCommands {
-      #expect(lines.contains { $0.contains("s \(ignored.command): ") })
+    for entry in report.ignoredCommands {
+      #expect(lines.contains { $0.contains("s \(entry.command): ") })
     }
     #expect(lines.last?.hasPrefix("digest=") == true)
   }
 
   @Test func `the report has the system's own metrics`() throws {
-    let calm = try run("api-gateway", script: "until 3s\n").report
-    #expect(calm.metrics["plays_failed"] == 0 && calm.ignoredCommands.isEmpty)
+    let baseline = try run("api-gateway", script: "until 3s\n").report
+    #expect(baseline.metrics["plays_failed"] == 0 && baseline.ignoredCommands.isEmpty)
     let (lines, report) = try run("api-gateway", script: "100ms crash playback\n")
-    let failed = try #require(report.metrics["plays_failed"])
-    #expect(failed > 0 && lines.contains("  plays_failed: \(failed)"))
+    let failureCount = try #require(report.metrics["plays_failed"])
+    #expect(failureCount > 0 && lines.contains("  plays_failed: \(failureCount)"))
   }
 }

@@ -4,9 +4,9 @@ import TUI
 import TestSupport
 import Testing
 
-/// What keys do in a run, at several sizes and on several terminals.
+/// Keyboard interaction during a run, at several sizes and on several terminal types.
 @Suite(.timeLimit(.minutes(10))) struct ScreenTests {
-  @Test func `a node that is crashed is down, in the file at once, and undone`() throws {
+  @Test func `crashing a node is recorded immediately and can be undone and redone`() throws {
     let home = try Home()
     let pty = try home.visit(["play", "heartbeat-failover"])
     try pty.type(">", until: "At 00:01.000.")
@@ -18,7 +18,7 @@ import Testing
     #expect(try home.recording().hasSuffix(" crash n2\nundo\nredo\n"))
   }
 
-  @Test func `acting in the past makes a new future, and z brings the old one back`() throws {
+  @Test func `acting in the past starts a branch, and z restores the old one`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     for second in 1...3 { try pty.type(">", until: "At 00:0\(second).000.") }
     try pty.type("1c", until: "DOWN")
@@ -34,19 +34,19 @@ import Testing
     #expect(pty.clock == 4000)
   }
 
-  @Test func `a wrong command stays in the prompt with the place and the reason`() throws {
+  @Test func `an invalid command stays in the prompt with the error marked`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.type(":", until: "Tab completes")
     try pty.type("crash n9", until: ":crash n9")
     try pty.type("\r", until: "n9")
-    try pty.wait(for: "a mark above the wrong word") { screen in
+    try pty.wait(for: "a marker above the invalid word") { screen in
       screen.rows.contains { $0.prefix(9).hasSuffix("▼") }
     }
     pty.expect(":crash n9")
     try pty.type("\u{7F}2\r", until: "DOWN")
   }
 
-  @Test func `help is opened, filtered, run and closed`() throws {
+  @Test func `help can be opened, filtered, used to run a command, and closed`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.type("?", until: "play / pause")
     try pty.type("wipe", until: "crash the node and wipe its disk")
@@ -56,7 +56,7 @@ import Testing
     try pty.wait(untilGone: "play / pause")
   }
 
-  @Test func `esc and q close what is open, from the top, and only q leaves`() throws {
+  @Test func `esc closes the topmost layer, and only q leaves the run`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
     try pty.type("1V", until: "what n1 can know")
@@ -76,19 +76,19 @@ import Testing
   }
 
   @Test(.long, arguments: ["E", "\u{1B}[15~", "\u{1B}[3~", "é"])
-  func `a key that means nothing says so`(_ key: String) throws {
+  func `an unbound key says that it does nothing`(_ key: String) throws {
     let pty = try Home().visit(["play", "ping-stream"])
     try pty.wait(forText: "Press Space to play")
     try pty.type(key, until: "does nothing here. Press ? for help.")
   }
 
-  @Test func `every size is drawn at once, and one that is too small says so`() throws {
+  @Test func `resizing redraws immediately, with a message if the window is too small`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.wait(forText: "What happened")
     pty.resize(Size(60, 20))
     try pty.wait(for: "one panel") { $0.row(1).contains("Cluster") && !$0.text.contains("What happened") }
     pty.resize(Size(39, 11))
-    try pty.wait(for: "the complaint and nothing else") {
+    try pty.wait(for: "only the size warning") {
       $0.text.trimmed == "39x11 is too small: at least 40x12"
     }
     pty.resize(Size(38, 11))
@@ -98,19 +98,19 @@ import Testing
     try pty.wait(forText: "quit")
   }
 
-  @Test func `a picture torn by others is whole again after ctrl-l, also below the prompt`() throws {
+  @Test func `ctrl-l repaints the screen, even while the prompt is open`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
-    var clearings = pty.screen.clearings
+    var clearCount = pty.screen.clearings
     pty.send("\u{C}")
-    try pty.wait(for: "a repaint") { $0.clearings > clearings && $0.text.contains("Press Space to play") }
+    try pty.wait(for: "a repaint") { $0.clearings > clearCount && $0.text.contains("Press Space to play") }
     try pty.type(":", until: "Tab completes")
-    clearings = pty.screen.clearings
+    clearCount = pty.screen.clearings
     pty.send("\u{C}")
-    try pty.wait(for: "a repaint") { $0.clearings > clearings && $0.text.contains("Tab completes") }
+    try pty.wait(for: "a repaint") { $0.clearings > clearCount && $0.text.contains("Tab completes") }
   }
 
-  @Test func `an accent typed by itself does not stop the prompt`() throws {
+  @Test func `stray combining characters do not break the prompt`() throws {
     let pty = try Home().visit(["play", "ping-stream"])
     try pty.type(":", until: "Tab completes")
     pty.send("e\u{301}\u{301}xyz\u{1F1E9}\u{1F1EA}\u{7F}\u{7F}\u{200D}x")
@@ -120,13 +120,15 @@ import Testing
 
   // MARK: Terminals
 
+  /// Environments that rule out Unicode. `GLYPHS` stands in for the `--glyphs` option.
   static let plainTerminals: [[String: String]] = [
     ["LC_ALL": "C"], ["TERM": "linux"], ["TERM": "vt100"], ["GLYPHS": "ascii"],
   ]
+
   @Test(.long, arguments: plainTerminals)
-  func `a plain terminal is sent ASCII only`(_ setting: [String: String]) throws {
-    let glyphs = setting["GLYPHS"].map { ["--glyphs", $0] } ?? []
-    let pty = try Home(setting).visit(["play", "heartbeat-failover"] + glyphs)
+  func `a terminal without Unicode receives only ASCII`(_ environment: [String: String]) throws {
+    let glyphs = environment["GLYPHS"].map { ["--glyphs", $0] } ?? []
+    let pty = try Home(environment).visit(["play", "heartbeat-failover"] + glyphs)
     try pty.type(">", until: "At 00:01.000.")
     try pty.type("1c", until: "DOWN")
     #expect(pty.received.allSatisfy { $0 < 128 })
@@ -135,8 +137,8 @@ import Testing
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test func `the plain level has boxes but no braille, the usual one has both`() throws {
-    func drawn(_ arguments: [String]) throws -> String {
+  @Test func `plain glyphs have box drawing but no braille, and the default has both`() throws {
+    func screenText(_ arguments: [String]) throws -> String {
       let pty = try Home().visit(["play", "heartbeat-failover"] + arguments)
       try pty.type(">", until: "At 00:01.000.")
       return pty.screen.text
@@ -144,15 +146,15 @@ import Testing
     func hasBraille(_ text: String) -> Bool {
       text.unicodeScalars.contains { (0x2801...0x28FF).contains($0.value) }
     }
-    let plain = try drawn(["--glyphs", "plain"])
-    let usual = try drawn([])
-    #expect(plain.contains("┌") && !hasBraille(plain), "\(plain)")
-    #expect(usual.contains("╭") && hasBraille(usual), "\(usual)")
+    let plainScreen = try screenText(["--glyphs", "plain"])
+    let defaultScreen = try screenText([])
+    #expect(plainScreen.contains("┌") && !hasBraille(plainScreen), "\(plainScreen)")
+    #expect(defaultScreen.contains("╭") && hasBraille(defaultScreen), "\(defaultScreen)")
   }
 
   @Test(.long, arguments: [["NO_COLOR": "1"], ["TERM": "vt100"]])
-  func `no colour is sent where none is wanted`(_ setting: [String: String]) throws {
-    let pty = try Home(setting).visit(["play", "heartbeat-failover"])
+  func `no color is sent with NO_COLOR or on a monochrome terminal`(_ environment: [String: String]) throws {
+    let pty = try Home(environment).visit(["play", "heartbeat-failover"])
     try pty.type(">", until: "At 00:01.000.")
     try pty.type("1c", until: "DOWN")
     try pty.settle()
@@ -162,42 +164,44 @@ import Testing
   }
 
   @Test(arguments: [("dumb", "cannot move its cursor"), ("no-such-terminal", "is unknown on this machine")])
-  func `a terminal that cannot have a screen ends the program with one sentence`(
+  func `an unusable terminal type exits with a one-line error`(
     _ name: String, _ reason: String
   ) throws {
     let pty = try Home(["TERM": name]).visit(size: Size(200, 24))
     #expect(try pty.exitStatus() == .exited(69))
     #expect(pty.screen.text.trimmed.hasPrefix("netsplit: the terminal type '\(name)' (TERM) \(reason)"))
-    #expect(!pty.received.contains(27))
+    #expect(!pty.received.contains(0x1B))
   }
 
   @Test(
     .long,
     arguments: [("no-such-terminal", "xterm-256color"), ("", "xterm-256color"), ("screen.odd", "screen")])
-  func `an unknown terminal is told of a type that works`(_ name: String, _ like: String) throws {
+  func `the error for an unknown terminal type suggests one that works`(
+    _ name: String, _ expectedPrefix: String
+  ) throws {
     let pty = try Home(["TERM": name]).visit(size: Size(200, 24))
     #expect(try pty.exitStatus() == .exited(69))
     let text = pty.screen.text
-    let found = try #require(text.firstMatch(of: #/TERM=(\S+) will do/#), "\(pty.shown)")
-    #expect(found.1.hasPrefix(like))
-    let again = try Home(["TERM": String(found.1)]).visit()
-    try again.wait(forText: "lessons done")
+    let match = try #require(text.firstMatch(of: #/TERM=(\S+) will do/#), "\(pty.shown)")
+    #expect(match.1.hasPrefix(expectedPrefix))
+    let retry = try Home(["TERM": String(match.1)]).visit()
+    try retry.wait(forText: "lessons done")
   }
 
-  @Test func `a terminal that draws boxes two cells wide gets them from ASCII`() throws {
+  @Test func `a terminal with double-width box characters falls back to ASCII`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"], traits: VirtualTerminal.Traits(isWide: true))
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.cells.allSatisfy { $0.scalar.isASCII }, "\(pty.shown)")
-    // Who knows better has the last word.
-    let own = try Home().visit(
+    // An explicit option overrides the detection.
+    let explicitGlyphs = try Home().visit(
       ["play", "heartbeat-failover", "--glyphs", "plain"], traits: VirtualTerminal.Traits(isWide: true))
-    try own.wait(for: "boxes") { $0.text.contains("┌") }
+    try explicitGlyphs.wait(for: "boxes") { $0.text.contains("┌") }
   }
 
-  @Test func `letters of other keyboards are the keys that they stand on`() throws {
+  @Test func `non-Latin letters act as the Latin letter on the same key`() throws {
     let pty = try Home().visit(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
-    try pty.type("2с", until: "DOWN")  // a Russian letter on the key of c
+    try pty.type("2с", until: "DOWN")  // This is the Cyrillic letter on the C key.
     try pty.type("ק", until: " isn't a shortcut. Switch the keyboard to Latin letters (English).")
     try pty.type("й", until: "lessons done")
     pty.send("ｑ")
@@ -205,7 +209,7 @@ import Testing
   }
 
   @Test(arguments: [[], ["course"], ["play", "ping-stream"]])
-  func `without a terminal there is one sentence and nothing else`(_ arguments: [String]) throws {
+  func `without a terminal, the only output is a one-line error`(_ arguments: [String]) throws {
     let run = try Home(["TERM": "xterm-256color"]).run(arguments)
     #expect(run.status == .exited(69))
     #expect(run.output == "")

@@ -3,11 +3,11 @@ import Sampling
 import TestSupport
 import Testing
 
-/// One trial of each kind that `Tests/storm` plays by the thousand.
+/// Runs one trial of each part of the `Tests/storm` stress test.
 @Suite(.enabled(if: isLinux, "Tests/storm needs /proc and GNU coreutils"))
 struct StormTests {
   @Test(.long, arguments: ["kills", "keys", "files", "plans", "pairs"])
-  func `the program keeps its promises in a storm`(_ part: String) throws {
+  func `netsplit survives a stress test`(_ part: String) throws {
     let script = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .appending(path: "storm").path
     let storm = try ProcessRun(

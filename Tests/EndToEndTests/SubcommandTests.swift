@@ -3,8 +3,9 @@ import Sampling
 import TestSupport
 import Testing
 
+/// The output and exit statuses of the subcommands that don't need a terminal.
 @Suite struct SubcommandTests {
-  @Test func systemsAreListedOneALine() throws {
+  @Test func `systems lists one system per line`() throws {
     let result = try Program().run("systems")
     #expect(result.code == 0 && result.errors == "")
     #expect(result.outputLines.map { $0.prefix { $0 != " " } }.contains("heartbeat-failover"))
@@ -14,7 +15,7 @@ import Testing
     #expect(rows.count == result.outputLines.count && rows.allSatisfy { $0["name"] is String })
   }
 
-  @Test func keysAreListedWithTheCommandsThatTheyGive() throws {
+  @Test func `keys lists each key with its command`() throws {
     let result = try Program().run("keys")
     #expect(result.code == 0 && result.errors == "")
     #expect(result.outputLines.contains { $0.hasPrefix("c ") && $0.contains(":crash n2") })
@@ -25,23 +26,23 @@ import Testing
     #expect(rows.count == result.outputLines.count && rows.allSatisfy { $0["title"] is String })
   }
 
-  @Test func inspectSaysWhenEachPromiseHolds() throws {
+  @Test func `inspect says when each guarantee holds`() throws {
     let output = try Program().run("inspect", "token-ring").output
     #expect(output.contains("Guarantees, at all times\n  at most one station holds the token\n"))
     #expect(output.contains("Guarantees, once all faults heal\n  the token arrives somewhere"))
   }
 
-  @Test func inspectPrintsWhatTextMayName() throws {
+  @Test func `inspect lists a system's fields, and suggests a name after a typo`() throws {
     let result = try Program().run("inspect", "ping-stream")
     #expect(result.code == 0 && result.output.contains("received"))
-    #expect(result.output.contains("kind: none in this system"), "it has no requests")
-    let unknown = try Program().run("inspect", "ping-steam")
-    #expect(unknown.code == 64)
-    let words = "netsplit: no system \"ping-steam\"; did you mean \"ping-stream\"?"
-    #expect(unknown.errors.hasPrefix(words), "\(unknown.errors)")
+    #expect(result.output.contains("kind: none in this system"), "ping-stream has no requests")
+    let typoResult = try Program().run("inspect", "ping-steam")
+    #expect(typoResult.code == 64)
+    let message = "netsplit: no system \"ping-steam\"; did you mean \"ping-stream\"?"
+    #expect(typoResult.errors.hasPrefix(message), "\(typoResult.errors)")
   }
 
-  @Test func lessonsAreListedInTheOrderOfTheCourse() throws {
+  @Test func `lessons are listed in course order`() throws {
     let program = try Program()
     let result = try program.run("lessons", "--lessons", Program.lessons)
     #expect(result.code == 0 && result.errors == "", "\(result.errors)")
@@ -52,15 +53,15 @@ import Testing
     let lesson = try LessonWording(LessonWording.splitBrain)
     let minutes = lesson.value("minutes: ")
     #expect(line.contains("5 Consensus") && line.contains("\(minutes) min") && line.hasSuffix(lesson.title))
-    let named = try program.run("lessons", environment: ["NETSPLIT_LESSONS": Program.lessons])
-    #expect(named.output == result.output)
+    let environmentResult = try program.run("lessons", environment: ["NETSPLIT_LESSONS": Program.lessons])
+    #expect(environmentResult.output == result.output)
     let json = try program.run("lessons", "--json", "--lessons", Program.lessons)
     let rows = try #require(
       try JSONSerialization.jsonObject(with: Data(json.output.utf8)) as? [[String: Any]])
     #expect(rows.compactMap { $0["id"] as? String } == ids)
   }
 
-  @Test func aLessonThatCannotBeReadIsListedAllTheSame() throws {
+  @Test func `a lesson that fails to load is still listed`() throws {
     let program = try Program()
     _ = try program.write("1.lesson.md", "no lesson")
     _ = try program.write("2.lesson.md", try Program.lesson("05-consensus/25-split-brain"))
@@ -70,7 +71,7 @@ import Testing
     #expect(try program.run("lessons", "--lessons", "\(program.folder)/none").code == 66)
   }
 
-  @Test func aRunEndsWithItsDigestWhichIsEqualTwice() throws {
+  @Test func `a run ends with a digest that is the same for the same seed`() throws {
     let program = try Program()
     let script = try program.write("script", "0s link all 20ms jitter 10ms\nuntil 5s\n")
     func run(_ seed: String) throws -> ProcessRun {
@@ -84,7 +85,7 @@ import Testing
     #expect(try run("8").outputLines.last != digest)
   }
 
-  @Test func aRunTakesAScriptAndWritesItsTrace() throws {
+  @Test func `a run follows a script and writes its trace`() throws {
     let program = try Program()
     let script = try program.write("script", "at 210ms hold n1>n2 number#2\nuntil 1s\n")
     let trace = "\(program.folder)/trace"
@@ -92,56 +93,59 @@ import Testing
     #expect(result.code == 0 && result.output.contains("1 in flight"))
     let lines = try String(contentsOfFile: trace, encoding: .utf8).split(separator: "\n")
     #expect(lines.contains { $0.hasPrefix("210ms ") && $0.contains("hold n1>n2 number#2") })
-    let nowhere = try program.run("run", "ping-stream", "--trace", "\(program.folder)/no/trace")
-    #expect(nowhere.code == 66 && nowhere.errors.contains("cannot write"))
+    let unwritableResult = try program.run("run", "ping-stream", "--trace", "\(program.folder)/no/trace")
+    #expect(unwritableResult.code == 66 && unwritableResult.errors.contains("cannot write"))
   }
 
-  @Test func aRecordingReplaysToItsDigestOrSaysThatItDoesNot() throws {
+  @Test func `replay verifies a recording's digest`() throws {
     let program = try Program()
-    let head =
+    let header =
       "netsplit recording 2\nrun main\nsystem ping-stream\nseed 2\nnodes n1 n2\n210ms hold n1>n2 number#2\n"
-    let open = try program.write("open.netsplit", head + "1s reached\n")
-    let result = try program.run("replay", "--headless", open)
+    let unfinishedFile = try program.write("open.netsplit", header + "1s reached\n")
+    let result = try program.run("replay", "--headless", unfinishedFile)
     #expect(result.code == 0 && result.errors == "")
     let digest = try #require(result.outputLines.last)
-    let ended = try program.write("ended.netsplit", head + "1s end \(digest)\n")
-    #expect(try program.run("replay", "--headless", ended).code == 0)
-    let wrong = try program.write("wrong.netsplit", head + "1s end digest=0123456789abcdef\n")
-    let outOfSync = try program.run("replay", "--headless", wrong)
+    let finishedFile = try program.write("ended.netsplit", header + "1s end \(digest)\n")
+    #expect(try program.run("replay", "--headless", finishedFile).code == 0)
+    let mismatchedFile = try program.write("wrong.netsplit", header + "1s end digest=0123456789abcdef\n")
+    let outOfSync = try program.run("replay", "--headless", mismatchedFile)
     #expect(outOfSync.code == 1 && outOfSync.errors.contains("out of sync"))
-    let cut = try program.write("cut.netsplit", head + "1s rea")
-    let warned = try program.run("replay", "--headless", cut)
-    #expect(warned.code == 0 && warned.errors.hasPrefix("\(cut):7:1: the last line is truncated"))
+    let truncatedFile = try program.write("cut.netsplit", header + "1s rea")
+    let truncatedResult = try program.run("replay", "--headless", truncatedFile)
+    #expect(
+      truncatedResult.code == 0
+        && truncatedResult.errors.hasPrefix("\(truncatedFile):7:1: the last line is truncated"))
   }
 
-  @Test func checkSaysOkOrEverythingThatIsWrong() throws {
+  @Test func `check prints ok or lists every error`() throws {
     let program = try Program()
-    let good = "\(Program.lessons)/05-consensus/25-split-brain.lesson.md"
-    let fine = try program.run("check", good)
-    #expect(fine.code == 0 && fine.output == "\(good): ok\n" && fine.errors == "")
+    let validFile = "\(Program.lessons)/05-consensus/25-split-brain.lesson.md"
+    let validResult = try program.run("check", validFile)
+    #expect(validResult.code == 0 && validResult.output == "\(validFile): ok\n" && validResult.errors == "")
     let text = try Program.lesson("05-consensus/25-split-brain")
-    let bad = try program.write(
+    let invalidFile = try program.write(
       "bad.lesson.md",
       text.replacing("minutes: 12", with: "minutes: soon").replacing("set rule alone", with: "set rul alone"))
-    let result = try program.run("check", good, bad)
-    #expect(result.code == 65 && result.output == "\(good): ok\n")
-    #expect(result.errorLines.count >= 2 && result.errorLines.allSatisfy { $0.hasPrefix("\(bad):") })
-    #expect(try program.run("check", good, "\(program.folder)/none").code == 66)
+    let result = try program.run("check", validFile, invalidFile)
+    #expect(result.code == 65 && result.output == "\(validFile): ok\n")
+    #expect(result.errorLines.count >= 2 && result.errorLines.allSatisfy { $0.hasPrefix("\(invalidFile):") })
+    #expect(try program.run("check", validFile, "\(program.folder)/none").code == 66)
     #expect(try program.run("check").code == 64)
   }
 
-  @Test(.long) func proveSaysWhatHoldsAndWhatDoesNot() throws {
+  @Test(.long) func `prove reports which claims hold and which fail`() throws {
     let program = try Program()
-    let good = "\(Program.lessons)/01-networks-and-messages/02-unreliable-networks.lesson.md"
-    let fine = try program.run("prove", good, "--seeds", "0...4")
-    #expect(fine.code == 0 && fine.errors == "" && !fine.output.contains("FAILED"))
-    #expect(fine.outputLines.last?.hasSuffix("claims hold") == true)
+    let validFile = "\(Program.lessons)/01-networks-and-messages/02-unreliable-networks.lesson.md"
+    let validResult = try program.run("prove", validFile, "--seeds", "0...4")
+    #expect(validResult.code == 0 && validResult.errors == "" && !validResult.output.contains("FAILED"))
+    #expect(validResult.outputLines.last?.hasSuffix("claims hold") == true)
     let text = try Program.lesson("01-networks-and-messages/02-unreliable-networks")
-    let bad = try program.write("bad.lesson.md", text.replacing("at 360ms duplicate", with: "at 361ms drop"))
-    let result = try program.run("prove", bad, "--seeds", "0...4")
+    let invalidFile = try program.write(
+      "bad.lesson.md", text.replacing("at 360ms duplicate", with: "at 361ms drop"))
+    let result = try program.run("prove", invalidFile, "--seeds", "0...4")
     #expect(result.code == 1 && result.output.contains("FAILED"))
-    #expect(result.errorLines.allSatisfy { $0.hasPrefix("\(bad):") } && !result.errorLines.isEmpty)
-    let json = try program.run("prove", "--json", good, bad, "--seeds", "0...4")
+    #expect(result.errorLines.allSatisfy { $0.hasPrefix("\(invalidFile):") } && !result.errorLines.isEmpty)
+    let json = try program.run("prove", "--json", validFile, invalidFile, "--seeds", "0...4")
     #expect(json.code == 1)
     let reports = try #require(
       try JSONSerialization.jsonObject(with: Data(json.output.utf8)) as? [[String: Any]])
@@ -161,14 +165,14 @@ import Testing
       ["\u{1B}[2J", "\u{7}"],
       ["run"], ["run", "ping-stream", "--set", "count=\u{1B}]0;x\u{7}"], ["--\u{1B}[2J"],
     ])
-  func wrongArgumentsEndWith64AndNothingATerminalObeys(_ arguments: [String]) throws {
+  func `invalid arguments exit with 64 and print no control characters`(_ arguments: [String]) throws {
     let result = try Program().run(arguments)
     #expect(result.code == 64, "\(result.errors)")
     #expect(result.isPlain && !result.errors.isEmpty)
   }
 
   @Test(arguments: ["check", "prove", "replay", "run"])
-  func whatCannotBeOpenedEndsWith66(_ subcommand: String) throws {
+  func `a file that cannot be opened exits with 66`(_ subcommand: String) throws {
     let program = try Program()
     for path in ["\(program.folder)/no\u{1B}[2J", program.folder] {
       let result = try program.run(

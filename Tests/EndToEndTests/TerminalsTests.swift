@@ -4,23 +4,25 @@ import TUI
 import TestSupport
 import Testing
 
-/// The program on every kind of terminal that people have: it draws, keys and sizes work, and however it
-/// ends, the terminal is as it was.
+/// On every common terminal type, netsplit draws, responds to keys and resizes, and restores the terminal
+/// however it exits.
 @Suite(.timeLimit(.minutes(10))) struct TerminalsTests {
+  /// A terminal type and locale, and the features we expect it to have.
   struct Kind: CustomTestStringConvertible, Sendable {
     let name: String
     var locale = "C.UTF-8"
-    /// Whether it has a second screen, without which the shell goes on below the picture.
+    /// Whether it has an alternate screen. Without one, the shell continues below netsplit's last frame.
     var hasSecondScreen = true
     var hasMouse = true
     var isASCII = false
     var testDescription: String { "\(name) \(locale)" }
 
     func home() throws -> Home {
-      let direct = name == DirectColour.name ? try DirectColour.environment() : [:]
-      return try Home(["TERM": name, "LC_ALL": locale].merging(direct) { $1 })
+      let directColorVariables = name == DirectColour.name ? try DirectColour.environment() : [:]
+      return try Home(["TERM": name, "LC_ALL": locale].merging(directColorVariables) { $1 })
     }
   }
+
   static let kinds = [
     Kind(name: "xterm-256color"), Kind(name: "xterm-direct"), Kind(name: "xterm"),
     Kind(name: "screen"), Kind(name: "screen-256color"), Kind(name: "tmux-256color"),
@@ -30,7 +32,7 @@ import Testing
   ].filter { isLinux || $0.name != DirectColour.name }  // RGB colors need ncurses 6.1.
   static let traits = VirtualTerminal.Traits(background: "rgb:0000/0000/0000", synchronizes: true)
 
-  @Test(.long, arguments: kinds) func `it draws, keys work and a new size is drawn`(_ kind: Kind) throws {
+  @Test(.long, arguments: kinds) func `drawing, keys and resizing work`(_ kind: Kind) throws {
     let pty = try kind.home().visit(["play", "ping-stream"], traits: Self.traits)
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.reportsMouse == kind.hasMouse)
@@ -39,7 +41,7 @@ import Testing
     try pty.type("speed 1\r", until: "Speed x1:")
     try pty.type(" ", until: "PLAYING")
     pty.resize(Size(90, 26))
-    try pty.wait(for: "the picture at 90x26") { screen in
+    try pty.wait(for: "a frame at 90x26") { screen in
       screen.row(0).contains("PLAYING") && screen.row(25).contains("quit")
     }
     try pty.type(" ", until: "Paused.")
@@ -50,6 +52,7 @@ import Testing
     #expect(pty.screen.leftovers == [] && !pty.screen.isAlternate)
   }
 
+  /// A way to exit. `suspend` presses Ctrl-Z, resumes with `fg`, and then presses Ctrl-C.
   enum End: CaseIterable, CustomTestStringConvertible {
     case menu, key, stop
     case term, hangup, interrupt, fault, abort
@@ -64,22 +67,23 @@ import Testing
       case .abort: SIGABRT
       }
     }
+
     var testDescription: String { "\(self)" }
   }
 
   @Test(.long, arguments: kinds, End.allCases)
-  func `every end leaves the terminal as it was`(_ kind: Kind, _ end: End) throws {
+  func `every way of exiting restores the terminal`(_ kind: Kind, _ method: End) throws {
     let (shell, modes) = try kind.home().visitFromShell(
-      "play ping-stream", then: end == .stop ? "; echo stopped; read go; fg" : "", traits: Self.traits)
+      "play ping-stream", then: method == .stop ? "; echo stopped; read go; fg" : "", traits: Self.traits)
     try shell.wait(forText: "Press Space to play")
     try shell.settle()
-    let modesOn = shell.screen.modesOn
+    let enabledModes = shell.screen.modesOn
     func expectRestored() {
       #expect(shell.screen.leftovers == [], "\(shell.shown)")
-      #expect(shell.modes == modes, "the modes differ")
+      #expect(shell.modes == modes, "the terminal modes weren't restored")
       if kind.hasSecondScreen { shell.expectRestored(modes) }
     }
-    switch end {
+    switch method {
     case .menu:
       try shell.type("q", until: "lessons done")
       try shell.type("q", until: "ended 0")
@@ -89,21 +93,23 @@ import Testing
       expectRestored()
       shell.resize(Size(90, 26))
       shell.send("\n")
-      try shell.wait(for: "the picture again") { $0.row(25).contains("quit") && !$0.text.contains("stopped") }
+      try shell.wait(for: "a frame after resuming") {
+        $0.row(25).contains("quit") && !$0.text.contains("stopped")
+      }
       try shell.settle()
-      #expect(shell.screen.modesOn == modesOn)
+      #expect(shell.screen.modesOn == enabledModes)
       try shell.type("\u{3}", until: "ended 0")
     default:
-      let signal = try #require(end.signal)
+      let signal = try #require(method.signal)
       kill(try shell.child(), signal)
       try shell.wait(forText: "ended \(128 + signal)")
     }
     expectRestored()
-    let last = try #require(shell.screen.rows.last { $0.hasPrefix("ended") })
-    #expect(last.trimmed.count <= 9, "something is left behind the last line\n\(shell.shown)")
+    let lastLine = try #require(shell.screen.rows.last { $0.hasPrefix("ended") })
+    #expect(lastLine.trimmed.count <= 9, "leftover text follows the last line\n\(shell.shown)")
   }
 
-  @Test func `the mouse that is turned off in the same breath as the size changes is off`() throws {
+  @Test func `turning off the mouse during a resize takes effect`() throws {
     let pty = try Home().visit(["play", "ping-stream"])
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.reportsMouse)
@@ -113,21 +119,26 @@ import Testing
     pty.resize(Size(90, 26))
     pty.send("\r")
     pty.signal(SIGCONT)
-    try pty.wait(for: "the picture") { $0.row(25).contains("quit") && !$0.text.contains(":set") }
+    try pty.wait(for: "a redrawn frame") { $0.row(25).contains("quit") && !$0.text.contains(":set") }
     try pty.settle()
     #expect(!pty.screen.reportsMouse)
   }
 
+  /// The four inputs that can determine the theme, and the expected result.
   struct Palette: CustomTestStringConvertible, Sendable {
     var flag: String?
     var configuration: String?
+    /// The background color that the terminal reports.
     var answer: String?
+    /// The value of `COLORFGBG`.
     var environment: String?
     let isLight: Bool
+
     var testDescription: String {
       "flag \(flag ?? "-"), config \(configuration ?? "-"), terminal \(answer ?? "-"), \(environment ?? "-")"
     }
   }
+
   static let themes = [
     Palette(isLight: false), Palette(environment: "0;15", isLight: true),
     Palette(answer: "rgb:ffff/ffff/ffff", isLight: true),
@@ -137,8 +148,9 @@ import Testing
     Palette(flag: "dark", configuration: "light", answer: "rgb:ffff/ffff/ffff", isLight: false),
     Palette(flag: "light", configuration: "dark", answer: "rgb:0000/0000/0000", isLight: true),
   ]
+
   @Test(.long, arguments: themes)
-  func `the theme follows flag, configuration, the terminal's answer and COLORFGBG, in this order`(
+  func `the theme comes from the option, the config, the terminal or COLORFGBG, in that order`(
     _ theme: Palette
   ) throws {
     let home = try Home(theme.environment.map { ["COLORFGBG": $0] } ?? [:])
@@ -151,72 +163,78 @@ import Testing
       ["play", "ping-stream"] + (theme.flag.map { ["--theme", $0] } ?? []),
       traits: VirtualTerminal.Traits(background: theme.answer))
     try pty.wait(forText: "Press Space to play")
-    // The colours of the frame that has the focus.
-    let colours = Set(pty.screen.cells.map(\.style.foreground))
-    #expect(colours.contains(25) == theme.isLight && colours.contains(117) == !theme.isLight)
+    // The focused panel's border is color 25 in the light theme and 117 in the dark one.
+    let colors = Set(pty.screen.cells.map(\.style.foreground))
+    #expect(colors.contains(25) == theme.isLight && colors.contains(117) == !theme.isLight)
   }
 
-  /// What a mouse and a window that is dragged send at their worst, in an order that is the same each time.
+  /// A deterministic random source for a worst-case stream of mouse events and window resizes.
   struct Flood {
     private var state: UInt64 = 20_261_125
+
+    /// Returns a number in `0..<count` from a linear congruential generator.
     mutating func next(below count: Int) -> Int {
       state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
       return Int(state >> 33) % count
     }
-    /// The bytes of a mouse report; never in the last row, whose words can end the program.
+
+    /// Returns a random SGR mouse report. It avoids the footer, where a click could quit the program.
     mutating func report(in size: Size) -> String {
       let button = [0, 0, 32, 32, 32, 32, 32, 64, 65, 1, 2, 35, 66][next(below: 13)]
-      let place = "\(next(below: size.width + 20) + 1);\(next(below: size.height - 1) + 1)"
-      return "\u{1B}[<\(button);\(place)\(next(below: 4) == 0 ? "m" : "M")"
+      let coordinates = "\(next(below: size.width + 20) + 1);\(next(below: size.height - 1) + 1)"
+      return "\u{1B}[<\(button);\(coordinates)\(next(below: 4) == 0 ? "m" : "M")"
     }
   }
 
-  @Test(.long) func `a flood of mouse and sizes costs few frames and leaves nothing behind`() throws {
+  @Test(.long) func `a flood of mouse and resize events draws few frames and leaves no artifacts`() throws {
     let home = try Home()
     let (shell, modes) = try home.visitFromShell("play heartbeat-failover", traits: Self.traits)
     try shell.wait(forText: "Press Space to play")
-    let frames = shell.screen.wholeFrames
+    let initialFrameCount = shell.screen.wholeFrames
     var flood = Flood()
     var size = Size(100, 30)
-    var events = 0
+    var eventCount = 0
     for _ in 0..<400 {
       if flood.next(below: 8) == 0 {
         size = Size(1 + flood.next(below: 160), 2 + flood.next(below: 50))
-        // What was meant for the old size could hit the last row of the new one.
+        // Drain the input first, or a click meant for the old size could land on the new footer.
         try shell.settleSent()
         shell.resize(size)
-        events += 1
+        eventCount += 1
       }
       let count = 1 + flood.next(below: 20)
       shell.send((0..<count).map { _ in flood.report(in: size) }.joined())
-      events += count
+      eventCount += count
       try shell.settle(seconds: 0)
     }
-    #expect(events > 4000)
+    #expect(eventCount > 4000)
     try shell.settleSent()
     shell.resize(Size(100, 30))
     shell.send("\u{1B}\u{1B}")
-    try shell.wait(for: "the picture") { $0.row(29).contains("quit") }
-    // The last escape counts as a key only when nothing has followed it for a while.
+    try shell.wait(for: "a redrawn frame") { $0.row(29).contains("quit") }
+    // The final escape only counts as a key press once nothing has followed it for a while.
     try shell.settleSent()
     try shell.settle(seconds: 0.5)
-    // A silent program may only be waiting for the processor. Once it shows these keys, it has taken all.
+    // Silence could just mean that netsplit is waiting for the CPU. Once it echoes these keys, it has
+    // processed all earlier input.
     try shell.type(":the last keys", until: "the last keys")
-    #expect(shell.screen.wholeFrames - frames < events / 4, "\(shell.screen.wholeFrames) for \(events)")
-    let cells = shell.screen.cells
-    let clearings = shell.screen.clearings
-    let before = shell.shown
+    #expect(
+      shell.screen.wholeFrames - initialFrameCount < eventCount / 4,
+      "\(shell.screen.wholeFrames) frames for \(eventCount) events")
+    let cellsBefore = shell.screen.cells
+    let clearCount = shell.screen.clearings
+    let screenshotBefore = shell.shown
     shell.send("\u{C}")
-    try shell.wait(for: "a repaint") { $0.clearings > clearings && $0.text.contains("the last keys") }
+    try shell.wait(for: "a repaint") { $0.clearings > clearCount && $0.text.contains("the last keys") }
     try shell.settle()
-    let drawn = shell.screen.cells
-    let isSame = zip(cells, drawn).allSatisfy { $0.scalar == $1.scalar || $1.scalar == " " }
-    #expect(isSame, "before:\n\(before)\nafter:\n\(shell.shown)")
+    let cellsAfter = shell.screen.cells
+    let isUnchanged = zip(cellsBefore, cellsAfter).allSatisfy { $0.scalar == $1.scalar || $1.scalar == " " }
+    #expect(isUnchanged, "before:\n\(screenshotBefore)\nafter:\n\(shell.shown)")
     try shell.type("\u{3}", until: "ended 0")
     #expect(shell.screen.leftovers == [] && !shell.screen.isAlternate && shell.modes == modes)
   }
 
-  @Test(.long) func `a terminal that does not read stops neither the run nor the keys`() throws {
+  @Test(.long) func `a stalled terminal blocks neither the run nor input`() throws {
     let home = try Home()
     let pty = try home.visit(["play", "heartbeat-failover"], size: Size(200, 60))
     try pty.type(":speed 1\r", until: "Speed x1:")

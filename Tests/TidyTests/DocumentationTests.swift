@@ -1,45 +1,45 @@
 import Foundation
 import Testing
 
-/// What the project says of itself in READMEs and in `netsplit help`.
+/// Keeps the READMEs and `netsplit help` in sync with the code.
 @Suite struct DocumentationTests {
   static let readmes = [
     "README.md", "lessons/README.md", "Sources/README.md", "Sources/netsplit-bench/README.md",
     ".github/CONTRIBUTING.md",
   ]
 
-  @Test func theReadmeIsShortEnoughToBeRead() throws {
+  @Test func `the README has at most 150 lines`() throws {
     let lines = try SourceTree.text("README.md").split(separator: "\n", omittingEmptySubsequences: false)
     #expect(lines.count <= 150)
   }
 
-  /// Paths are seen from the root of the project or from the folder of the README.
-  @Test(arguments: readmes) func everyPathThatAReadmeNamesExists(_ readme: String) throws {
+  /// A path can be relative to the project root or to the README's folder.
+  @Test(arguments: readmes) func `every path that a README mentions exists`(_ readme: String) throws {
     let folder = SourceTree.root.appending(path: readme).deletingLastPathComponent()
     let paths = try Self.paths(in: SourceTree.text(readme))
     #expect(paths.count >= 2)
     for path in paths {
-      let places = [SourceTree.root, folder].map { $0.appending(path: path).path() }
-      #expect(places.contains(where: FileManager.default.fileExists), "\(readme) names \(path)")
+      let candidates = [SourceTree.root, folder].map { $0.appending(path: path).path() }
+      #expect(candidates.contains(where: FileManager.default.fileExists), "\(readme) mentions \(path)")
     }
   }
 
-  /// What stands between back quotes and looks like a path: with a slash, or with the ending of our texts.
+  /// Returns the inline code spans that look like paths: those with a slash, or ending in `.md` or `.swift`.
   private static func paths(in text: String) -> [String] {
-    let isPath = #/[A-Za-z0-9_][A-Za-z0-9_.-]*(/[A-Za-z0-9_.-]+)+|[A-Za-z0-9_-]+\.(md|swift)/#
-    let parts = text.split(separator: "\n").flatMap { line -> [Substring] in
+    let pathPattern = #/[A-Za-z0-9_][A-Za-z0-9_.-]*(/[A-Za-z0-9_.-]+)+|[A-Za-z0-9_-]+\.(md|swift)/#
+    let codeSpans = text.split(separator: "\n").flatMap { line -> [Substring] in
       if line.hasPrefix("```") { return [] }
       return line.split(separator: "`", omittingEmptySubsequences: false).enumerated()
         .filter { $0.offset % 2 == 1 }.map(\.element)
     }
-    return parts.filter { $0.wholeMatch(of: isPath) != nil }.map(String.init)
+    return codeSpans.filter { $0.wholeMatch(of: pathPattern) != nil }.map(String.init)
   }
 
   /// `netsplit help commands` prints every registered subcommand with its abstract.
-  @Test func everySubcommandIsExplainedInTheReadmeOrInHelp() throws {
+  @Test func `every subcommand is explained in the README or the help`() throws {
     let files = try SourceTree.files(in: "Sources/netsplit")
     let text = files.flatMap(\.lines).joined(separator: "\n")
-    let listed = Set(
+    let registeredTypes = Set(
       text.matches(of: #/subcommands: \[([^\]]*)\]/#).flatMap { list in
         list.output.1.matches(of: #/(\w+)\.self/#).map { String($0.output.1) }
       })
@@ -49,25 +49,25 @@ import Testing
     #expect(subcommands.count >= 20)
     for subcommand in subcommands where subcommand.output.1 != "Netsplit" {
       let name = try #require(subcommand.output.2.firstMatch(of: #/commandName: "([a-z-]+)"/#)?.output.1)
-      let isHelped =
-        listed.contains(String(subcommand.output.1)) && subcommand.output.2.contains("abstract: \"")
-      let isNamed = readme.contains { $0.split { !$0.isLetter && $0 != "-" }.contains(name) }
-      #expect(isHelped || isNamed, "neither README nor `netsplit help commands` explains \(name)")
+      let isInHelp =
+        registeredTypes.contains(String(subcommand.output.1)) && subcommand.output.2.contains("abstract: \"")
+      let isInReadme = readme.contains { $0.split { !$0.isLetter && $0 != "-" }.contains(name) }
+      #expect(isInHelp || isInReadme, "neither README nor `netsplit help commands` explains \(name)")
     }
   }
 
-  @Test func everyVariableOfTheEnvironmentIsExplainedInHelp() throws {
+  @Test func `every environment variable is explained in the help`() throws {
     let help =
       try SourceTree.files(in: "Sources/netsplit/Help").flatMap(\.lines)
       + SourceTree.text("Sources/Lessons/Course/LessonShelf.swift").split(separator: "\n").map(String.init)
       .filter { $0.hasPrefix("    \"") }
-    let read = try SourceTree.files(in: "Sources").flatMap { file in
+    let variables = try SourceTree.files(in: "Sources").flatMap { file in
       file.lines.filter { $0.contains("environment[") }.flatMap {
         $0.matches(of: #/environment\["([A-Z_]+)"\]/#).map { String($0.output.1) }
       }
     }
-    #expect(read.count >= 8)
-    for name in Set(read).subtracting(["HOME", "PWD"]) {
+    #expect(variables.count >= 8)
+    for name in Set(variables).subtracting(["HOME", "PWD"]) {
       #expect(help.contains { $0.contains(name) }, "no topic of `netsplit help` explains \(name)")
     }
   }

@@ -11,16 +11,16 @@ import Testing
   @Test func `only the platform layer imports system libraries`() throws {
     let modules = ["Glibc", "Musl", "Darwin", "FoundationEssentials", "SystemPackage", "CPlatform"]
     for file in try filesOutsideThePlatformLayer() {
-      for number in modules.flatMap({ file.lineNumbers(of: "import \($0)") }) {
-        Issue.record("\(file.path):\(number): import Platform instead")
+      for lineNumber in modules.flatMap({ file.lineNumbers(of: "import \($0)") }) {
+        Issue.record("\(file.path):\(lineNumber): import Platform instead")
       }
     }
   }
 
   @Test func `only the platform layer branches on the operating system`() throws {
     for file in try filesOutsideThePlatformLayer() {
-      for number in ["os", "canImport"].flatMap({ file.lineNumbers(of: "#if \($0)(") }) {
-        Issue.record("\(file.path):\(number): move this branch into Platform")
+      for lineNumber in ["os", "canImport"].flatMap({ file.lineNumbers(of: "#if \($0)(") }) {
+        Issue.record("\(file.path):\(lineNumber): move this branch into Platform")
       }
     }
   }

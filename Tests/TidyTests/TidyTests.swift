@@ -1,7 +1,8 @@
 import Testing
 
+/// Enforces the project's conventions on size, dependencies, determinism and layering.
 @Suite struct TidyTests {
-  @Test func noLineIsLongerThan110Characters() throws {
+  @Test func `no line is longer than 110 characters`() throws {
     for file in try SourceTree.swift() {
       for (index, line) in file.lines.enumerated() where line.count > 110 {
         Issue.record("\(file.path):\(index + 1): \(line.count) characters")
@@ -9,7 +10,7 @@ import Testing
     }
   }
 
-  @Test func noFileIsLongerThan500Lines() throws {
+  @Test func `no file is longer than 500 lines`() throws {
     let files = try SourceTree.swift()
     #expect(files.count > 100)
     for file in files where file.lines.count > 500 {
@@ -17,15 +18,15 @@ import Testing
     }
   }
 
-  @Test func noFunctionIsLongerThan60Lines() throws {
-    // A literal inside a loop would be compiled again for each line.
-    let head = #/ *([a-z@()]+ )*(func |init[(?<])/#
+  @Test func `no function is longer than 60 lines`() throws {
+    // Keep the regex out of the loop, where it would be recompiled for every line.
+    let declaration = #/ *([a-z@()]+ )*(func |init[(?<])/#
     var count = 0
     for file in try SourceTree.swift() {
-      for (index, line) in file.lines.enumerated() where line.prefixMatch(of: head) != nil {
+      for (index, line) in file.lines.enumerated() where line.prefixMatch(of: declaration) != nil {
         let indent = line.prefix { $0 == " " }
         let end = file.lines[index...].firstIndex { $0.hasPrefix(indent + "}") } ?? index
-        // A requirement of a protocol has no body.
+        // Skip protocol requirements and one-line functions.
         guard line.hasSuffix("{") || line.hasSuffix("("), end > index else { continue }
         count += 1
         if end - index + 1 > 60 { Issue.record("\(file.path):\(index + 1): \(end - index + 1) lines") }
@@ -34,29 +35,29 @@ import Testing
     #expect(count > 500)
   }
 
-  /// Modules of the toolchain, which no manifest names.
+  /// Modules that ship with the toolchain, so the manifest doesn't list them.
   private static let toolchain: Set = [
     "Foundation", "Dispatch", "Synchronization", "Testing", "PackagePlugin",
   ]
 
-  @Test func everyTargetImportsWhatTheManifestNamesAndNothingElse() throws {
+  @Test func `every target imports exactly its declared dependencies`() throws {
     let targets = try ManifestTarget.all()
     #expect(targets.count > 12)
-    let statement = #/(@\w+ )?import (\w+)/#
-    let programs = targets.filter(\.isProgram).map(\.name)
+    let importStatement = #/(@\w+ )?import (\w+)/#
+    let executables = targets.filter(\.isProgram).map(\.name)
     for target in targets where target.name != "CTerminal" {
-      var imported: Set<String> = []
+      var imports: Set<String> = []
       for file in try SourceTree.files(in: target.path) {
         for line in file.lines {
-          if let match = line.wholeMatch(of: statement) {
-            imported.insert(String(match.2))
+          if let match = line.wholeMatch(of: importStatement) {
+            imports.insert(String(match.2))
           }
         }
       }
-      imported.subtract(Self.toolchain)
-      let named = Set(target.dependencies).subtracting(programs)
-      #expect(imported.subtracting(named).sorted() == [], "imported by \(target.name), not in the manifest")
-      #expect(named.subtracting(imported).sorted() == [], "in the manifest of \(target.name), not imported")
+      imports.subtract(Self.toolchain)
+      let dependencies = Set(target.dependencies).subtracting(executables)
+      #expect(imports.subtracting(dependencies).sorted() == [], "\(target.name) has undeclared imports")
+      #expect(dependencies.subtracting(imports).sorted() == [], "\(target.name) has unused dependencies")
     }
   }
 
@@ -71,45 +72,49 @@ import Testing
     #expect(users.map(\.name) == ["netsplit-bench"])
   }
 
-  @Test func allFilesBelongToATargetOfTheManifest() throws {
+  @Test func `every Swift file belongs to a target`() throws {
     let paths = try ManifestTarget.all().map { $0.path + "/" }
     for file in try SourceTree.swift() where !paths.contains(where: file.path.hasPrefix) {
-      Issue.record("\(file.path) is built by no target")
+      Issue.record("\(file.path) doesn't belong to any target")
     }
   }
 
-  /// Where wall clocks, hashing order and the standard library's chance would break the determinism of runs.
+  /// The modules in which wall clocks, hash order or unseeded randomness would make runs nondeterministic.
   private static let deterministic = [
     "Engine", "Checkers", "HistoryAnalysis", "Systems", "Sessions", "Conditions", "Lessons", "Views", "TUI",
   ]
-  /// Words that no code there may have. A word is a run of letters and digits.
+
+  /// Identifiers that the deterministic modules must not use.
   private static let bannedWords: Set<Substring> = [
     "Date", "shuffle", "shuffled", "randomElement", "hashValue", "ContinuousClock", "SuspendingClock",
     "SystemRandomNumberGenerator", "DispatchQueue",
   ]
 
-  @Test(arguments: deterministic) func nothingBelowTheAppKnowsTimeChanceOrThreads(_ target: String) throws {
-    // These words are harmless in other places. The pattern is slow, so it only sees lines that have one.
-    let doubtful: Set<Substring> = ["random", "Task", "async"]
+  @Test(arguments: deterministic)
+  func `deterministic modules use no wall clock, unseeded randomness or threads`(_ target: String) throws {
+    // These words also have harmless uses. The regex is slow, so it only runs on lines that contain one.
+    let suspectWords: Set<Substring> = ["random", "Task", "async"]
     let misuse = #/\.random\(|\bTask\b *[{.(]|\basync (?:let|throws)\b|\) async\b/#
     for file in try SourceTree.files(in: "Sources/\(target)") {
       for (index, line) in file.code.enumerated() {
         let words = line.split { !$0.isLetter && !$0.isNumber }
-        if !Self.bannedWords.isDisjoint(with: words)
-          || !doubtful.isDisjoint(with: words) && line.contains(misuse)
-        {
+        let hasBannedWord = !Self.bannedWords.isDisjoint(with: words)
+        let hasSuspectWord = !suspectWords.isDisjoint(with: words)
+        if hasBannedWord || (hasSuspectWord && line.contains(misuse)) {
           Issue.record("\(file.path):\(index + 1): \(line)")
         }
       }
     }
   }
 
-  /// Files that touch the disk.
+  /// The only files in the deterministic modules that may access the file system.
   private static let withPlatform: Set = [
     "Sources/Lessons/Course/LessonShelf.swift", "Sources/Sessions/Files/TextFile.swift",
   ]
 
-  @Test(arguments: deterministic) func platformIsOnlyWhereFilesAreTouched(_ target: String) throws {
+  @Test(arguments: deterministic) func `deterministic modules import Platform only for file access`(
+    _ target: String
+  ) throws {
     let files = try SourceTree.files(in: "Sources/\(target)").filter {
       $0.lines.contains("import Platform")
     }
@@ -130,22 +135,22 @@ import Testing
     }
   }
 
-  @Test func systemsAreGroupedByChapter() throws {
+  @Test func `systems are grouped by chapter`() throws {
     let chapters = try SourceTree.files(in: "lessons", ending: ".lesson.md").map { lesson in
       String(lesson.path.split(separator: "/")[1]).filter(\.isLetter)
     }
-    let allowed = Set(chapters + ["shared"])
+    let allowedFolders = Set(chapters + ["shared"])
     for root in ["Sources/Systems", "Tests/SystemsTests"] {
       for file in try SourceTree.files(in: root) {
         let folders = file.path.split(separator: "/").dropFirst(2).dropLast()
         // `netsplit new system` puts its files at the top level.
         guard let folder = folders.first else { continue }
-        #expect(allowed.contains(folder.lowercased()), "\(file.path)")
+        #expect(allowedFolders.contains(folder.lowercased()), "\(file.path)")
       }
     }
   }
 
-  @Test func systemsDoNotRepeatTheirDescriptionInComments() throws {
+  @Test func `systems do not repeat their description in comments`() throws {
     let systems = try SourceTree.files(in: "Sources/Systems").filter { file in
       file.code.contains { $0.contains(#/struct \w+: System\b/#) }
     }
@@ -171,14 +176,14 @@ import Testing
     #expect(folders.count > 10)
   }
 
-  @Test func neitherTheAppNorTheTerminalKnowsASystem() throws {
-    let type = #/struct (\w+): System\b/#
-    let name = #/name: "([a-z0-9-]+)", version:/#
+  @Test func `the UI modules never mention a specific system`() throws {
+    let typePattern = #/struct (\w+): System\b/#
+    let namePattern = #/name: "([a-z0-9-]+)", version:/#
     let systems = try SourceTree.files(in: "Sources/Systems").flatMap { file in
-      file.code.compactMap { $0.firstMatch(of: type).map { String($0.1) } }
+      file.code.compactMap { $0.firstMatch(of: typePattern).map { String($0.1) } }
     }
     let names = try SourceTree.files(in: "Sources/Systems").flatMap { file in
-      file.lines.compactMap { $0.firstMatch(of: name).map { String($0.1) } }
+      file.lines.compactMap { $0.firstMatch(of: namePattern).map { String($0.1) } }
     }
     #expect(systems.count >= 3 && names.count == systems.count)
     for file in try ["App", "Views", "TUI"].flatMap({ try SourceTree.files(in: "Sources/\($0)") }) {
@@ -193,11 +198,11 @@ import Testing
     #expect(files.map(\.path) == [])
   }
 
-  @Test func nothingIsLeftUndone() throws {
-    // Written in parts, so that this file does not find itself.
-    let marks = ["TO" + "DO", "FIX" + "ME", "XX" + "X:", "HA" + "CK"]
+  @Test func `there are no markers for unfinished work`() throws {
+    // Split the words so that this file doesn't match them.
+    let markers = ["TO" + "DO", "FIX" + "ME", "XX" + "X:", "HA" + "CK"]
     for file in try SourceTree.swift() + SourceTree.files(in: "lessons", ending: ".md") {
-      for number in marks.flatMap(file.lineNumbers) {
+      for number in markers.flatMap(file.lineNumbers) {
         Issue.record("\(file.path):\(number): \(file.lines[number - 1])")
       }
     }

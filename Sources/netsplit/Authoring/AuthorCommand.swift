@@ -2,6 +2,7 @@ import App
 import ArgumentParser
 import Lessons
 
+/// `netsplit author`, which previews a lesson and reloads it whenever its file changes.
 struct AuthorCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "author", abstract: "Preview a lesson as you write it.",
@@ -9,6 +10,7 @@ struct AuthorCommand: ParsableCommand {
       "Shows the lesson as a learner sees it, next to the page's conditions, and reloads it whenever you "
       + "save. Errors appear with their location while the last good version stays on screen. Your "
       + "progress isn't affected. To start a lesson, run `netsplit new lesson ID`.")
+
   @Argument(help: "A lesson file (*.lesson.md).") var file: String
   @OptionGroup var screen: ScreenOptions
 

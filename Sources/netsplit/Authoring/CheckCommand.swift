@@ -5,47 +5,48 @@ import Lessons
 import Sessions
 import Systems
 
+/// `netsplit check`, which validates lessons and translations without running them.
 struct CheckCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check", abstract: "Check lesson files for errors without running them.",
     discussion:
       "Each problem is printed to standard error as file:line:column: message. To verify what a lesson "
       + "claims about its simulation, use `netsplit prove`.")
+
   @Argument(help: "Lessons (*.lesson.md), their translations (*.de.md), or folders of them.")
   var files: [String]
 
   func run() throws {
-    var worst: ExitStatus?
+    var worstStatus: ExitStatus?
     for file in try files.flatMap(expanded) {
       do throws(LessonFileError) {
         if let original = LessonFile.original(of: file) {
-          let missing = try LessonFile.read(
-            original.path, translation: file, systems: .netsplit, panels: PanelInfo.lessonNames
-          ).missing
-          for part in missing { warn(located(file, part) + " (the original is shown)") }
+          let translation = try LessonFile.read(
+            original.path, translation: file, systems: .netsplit, panels: PanelInfo.lessonNames)
+          for part in translation.missing { warn(located(file, part) + " (the original is shown)") }
         } else {
           let advice = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames).advice
           guard advice.isEmpty else { throw LessonFileError.lesson(file, advice) }
         }
         say("\(shownPath(file)): ok")
-      } catch { worst = ExitStatus.worse(worst, error.report()) }
+      } catch { worstStatus = ExitStatus.worse(worstStatus, error.report()) }
     }
-    if let worst { throw ExitCode(worst.rawValue) }
+    if let worstStatus { throw ExitCode(worstStatus.rawValue) }
   }
 
-  /// The lessons and translations of a folder, or the file itself.
+  /// Returns the lessons and translations in a folder, or just `path` if it isn't a folder.
   private func expanded(_ path: String) throws -> [String] {
     guard LessonShelf.isFolder(path) else { return [path] }
-    let texts = LessonShelf.texts(in: path)
-    guard !texts.isEmpty else {
+    let paths = LessonShelf.texts(in: path)
+    guard !paths.isEmpty else {
       throw ExitStatus.cannotOpen.error(at: "cannot open \(shownPath(path)): no *.lesson.md in this folder")
     }
-    return texts
+    return paths
   }
 }
 
 extension LessonFileError {
-  /// Prints the errors on standard error. Returns the exit status for them.
+  /// Prints the errors to standard error and returns their exit status.
   func report() -> ExitStatus {
     for line in lines { warn(line) }
     return isUnopened ? .cannotOpen : .badInput
@@ -54,7 +55,8 @@ extension LessonFileError {
 
 extension ExitStatus {
   /// Combines the exit statuses of several files: the highest one wins.
-  static func worse(_ a: ExitStatus?, _ b: ExitStatus) -> ExitStatus {
-    a.map { $0.rawValue > b.rawValue ? $0 : b } ?? b
+  static func worse(_ first: ExitStatus?, _ second: ExitStatus) -> ExitStatus {
+    guard let first, first.rawValue > second.rawValue else { return second }
+    return first
   }
 }

@@ -4,18 +4,21 @@ import Engine
 import Lessons
 import Sessions
 
+/// `netsplit new`, which groups the subcommands that create files from templates.
 struct NewCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "new", abstract: "Create a lesson or a system from a template.",
     subcommands: [NewLesson.self, NewSystem.self])
 }
 
+/// `netsplit new lesson`, which writes a working lesson for an author to edit.
 struct NewLesson: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lesson",
     abstract: "Create ID.lesson.md, a working lesson that uses all the common fences.",
     discussion:
       "Existing files are never overwritten. Preview the lesson with `netsplit author FILE`.")
+
   @Argument(help: "The lesson's id: a letter, then letters, digits or -.") var id: String
   @Option(help: "The system it uses, as listed by `netsplit systems`.")
   var system = "heartbeat-failover"

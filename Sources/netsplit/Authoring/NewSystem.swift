@@ -7,6 +7,7 @@ import Lessons
 import Sessions
 import Systems
 
+/// `netsplit new system`, which adds a working system to a checkout for an author to edit.
 struct NewSystem: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "system",
@@ -16,6 +17,7 @@ struct NewSystem: ParsableCommand {
       passes a token around, with a setting that turns on a classic bug. Edit them to build your own system. \
       Existing files are never overwritten.
       """)
+
   @Argument(help: "The system's name: lowercase words separated by hyphens.")
   var name: String
   @Option(name: .customLong("in"), help: "The path to your netsplit checkout.") var folder = "."
@@ -31,17 +33,17 @@ struct NewSystem: ParsableCommand {
   }
 }
 
-/// Copies a small system under a new name, with its test and its lesson.
+/// Generates a new system's source file, tests and lesson by copying a template system and renaming it.
 ///
-/// The original is a system of the catalog, so every test run also checks what new authors start with.
+/// The template is a real system in the catalog, so the test suite keeps it working.
 struct SystemCopy {
   static let model = Catalog.template
   private static let modelType = "TokenRing"
   private static let modelPath = "Sources/Systems/SystemDesign/TokenRing.swift"
   private static let modelTests = "Tests/SystemsTests/SystemDesign/TokenRingTests.swift"
   private static let catalog = "Sources/Systems/Catalog.swift"
-  /// The chapter for systems that learners build. Its files have no numbers, because authors would have to
-  /// agree on them.
+  /// The chapter for contributed systems. New lesson files aren't numbered, so that authors don't have to
+  /// coordinate.
   private static let chapter = (number: 10, folder: "lessons/10-system-design")
 
   let name: String
@@ -59,11 +61,12 @@ struct SystemCopy {
   var catalogPath: String { inCheckout(Self.catalog) }
   private var lessonPath: String { "\(Self.chapter.folder)/\(name).lesson.md" }
   private func inCheckout(_ path: String) -> String { checkout == "." ? path : "\(checkout)/\(path)" }
+
   private func renamed(_ text: String) -> String {
     text.replacing(Self.modelType, with: type).replacing(Self.model.name, with: name)
   }
 
-  /// The commands to try first. They play the system, find its bug, show its lesson, and test both.
+  /// The commands to try first. They play the system, find its bug, preview its lesson, and test both.
   var commands: [String] {
     [
       "swift run netsplit play \(name)",
@@ -74,8 +77,9 @@ struct SystemCopy {
     ]
   }
 
-  /// Writes all files, or none if one of them exists already.
-  /// - Returns: the paths of the new files.
+  /// Writes the new files and updates the catalog. If any of the files already exists, nothing is written.
+  ///
+  /// - Returns: The paths of the new files.
   func write() throws(NewSystemError) -> [String] {
     let system = try read(Self.modelPath)
     let tests = try read(Self.modelTests)
@@ -95,7 +99,9 @@ struct SystemCopy {
         atPath: inCheckout(Self.chapter.folder), withIntermediateDirectories: true)
       for file in files { try TextFile.create(file.path, renamed(file.text)) }
       try catalog.write(toFile: catalogPath, atomically: true, encoding: .utf8)
-    } catch let error as TextFileError { throw .file(error) } catch {
+    } catch let error as TextFileError {
+      throw .file(error)
+    } catch {
       throw .file(.cannotWrite(checkout, reason: Errno.last.description))
     }
     return files.map(\.path)
@@ -107,40 +113,39 @@ struct SystemCopy {
     } catch { throw .noCheckout(checkout, missing: path) }
   }
 
-  /// The text of the catalog with a new line after its last system.
+  /// Returns the catalog's source with an entry for the new system after the last existing one.
   private func catalogWithLine() throws(NewSystemError) -> String {
     var lines = try read(Self.catalog).split(separator: "\n", omittingEmptySubsequences: false)
-    guard let last = lines.lastIndex(where: { $0.hasPrefix("    SystemEntry(") }) else {
+    guard let lastEntryIndex = lines.lastIndex(where: { $0.hasPrefix("    SystemEntry(") }) else {
       throw .noCheckout(checkout, missing: "line with SystemEntry in \(Self.catalog)")
     }
-    lines.insert("    SystemEntry(\(type).self),", at: last + 1)
+    lines.insert("    SystemEntry(\(type).self),", at: lastEntryIndex + 1)
     return lines.joined(separator: "\n")
   }
 
   private func checkThatTheNameIsFree() throws(NewSystemError) {
     if Catalog.netsplit[name] != nil { throw .taken(name, by: "`netsplit systems` lists it") }
-    let places = LessonPlaces(folder: inCheckout("lessons"), environment: [:], workingFolder: checkout)
-    let lessons = LessonShelf(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries
+    let searchPaths = LessonPlaces(folder: inCheckout("lessons"), environment: [:], workingFolder: checkout)
+    let lessons = LessonShelf(searchPaths, systems: .netsplit, panels: PanelInfo.lessonNames).entries
     if let lesson = lessons.first(where: { $0.header?.id == name }) {
       throw .taken(name, by: "\(shownPath(lesson.path)) is a lesson with that id")
     }
     if let path = try fileThatNames(type) { throw .taken(name, by: "\(path) has something called \(type)") }
   }
 
-  /// Returns a file that already uses the name, if the new type would conflict with it. This can happen in
-  /// the systems, in the engine, and in all files that import the systems.
+  /// Returns the path of a file whose code already uses `type` as an identifier, which could clash with the
+  /// new type. Only the engine, the systems and the files that import `Systems` matter.
   private func fileThatNames(_ type: String) throws(NewSystemError) -> String? {
     for folder in ["Sources", "Tests"] {
       let names = ((try? FileManager.default.subpathsOfDirectory(atPath: inCheckout(folder))) ?? []).sorted()
       for path in names.map({ "\(folder)/\($0)" }) where path.hasSuffix(".swift") {
         let text = try read(path)
-        let isNear = ["Sources/Engine/", "Sources/Systems/"].contains(where: path.hasPrefix)
-        guard isNear || text.contains("import Systems\n"), text.contains(type) else { continue }
+        let isInScope = ["Sources/Engine/", "Sources/Systems/"].contains(where: path.hasPrefix)
+        guard isInScope || text.contains("import Systems\n"), text.contains(type) else { continue }
         for line in text.split(separator: "\n") {
           let code = line[..<(line.firstRange(of: "//")?.lowerBound ?? line.endIndex)]
-          if code.split(whereSeparator: { !$0.isLetter && !$0.isNumber && $0 != "_" }).contains(type[...]) {
-            return path
-          }
+          let identifiers = code.split { !$0.isLetter && !$0.isNumber && $0 != "_" }
+          if identifiers.contains(type[...]) { return path }
         }
       }
     }
@@ -148,7 +153,7 @@ struct SystemCopy {
   }
 }
 
-/// Why a new system cannot be written.
+/// An error that prevents `netsplit new system` from creating its files.
 enum NewSystemError: Error, CustomStringConvertible {
   case badName(String)
   case taken(String, by: String)
@@ -161,6 +166,7 @@ enum NewSystemError: Error, CustomStringConvertible {
     case .noCheckout, .file: .cannotOpen
     }
   }
+
   var description: String {
     switch self {
     case .badName(let name):

@@ -6,6 +6,7 @@ import Lessons
 import Sessions
 import Systems
 
+/// `netsplit prove`, which runs a lesson's simulations to verify what the lesson claims about them.
 struct ProveCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "prove",
@@ -13,22 +14,27 @@ struct ProveCommand: ParsableCommand {
     discussion:
       "Prints one line per claim, with ok or FAILED and what was measured. Failures also go to standard "
       + "error as file:line:column: message. Exits with status 1 if any claim fails.")
+
   @Argument(help: "Lesson files (*.lesson.md).") var files: [String]
   @Option(help: "The seeds for the random scripts that each goal is tested against.")
   var seeds = "0...199"
   @Flag(help: "Print JSON.") var json = false
 
+  /// The output of `--json` for one lesson. The property names are the JSON keys.
   struct Report: Encodable {
+    /// Something that the lesson claims, and whether it holds.
     struct Claim: Encodable {
       let line: Int
       let subject: String
       let label: String?
       let holds: Bool
       let sentence: String
-      /// Commands that reach a goal, and the seed of their plan: the shortest that were found, or some that
-      /// reach a goal that is marked as impossible.
+      /// The seed of the fault plan that `script` came from.
       let seed: UInt64?
+      /// Commands that reach a goal: either the shortest script found, or a counterexample to a goal that's
+      /// marked as impossible.
       let script: [String]?
+
       init(_ finding: Proof.Finding) {
         line = finding.line
         subject = finding.subject
@@ -39,6 +45,7 @@ struct ProveCommand: ParsableCommand {
         script = finding.counterexample?.lines
       }
     }
+
     let file: String
     let lesson: String
     let holds: Bool
@@ -47,7 +54,7 @@ struct ProveCommand: ParsableCommand {
 
   func run() throws {
     let range = try readSeeds()
-    var worst: ExitStatus?
+    var worstStatus: ExitStatus?
     var reports: [Report] = []
     for file in files {
       do {
@@ -61,11 +68,11 @@ struct ProveCommand: ParsableCommand {
         for finding in findings where !finding.holds {
           warn(located(file, Diagnostic(line: finding.line, column: 1, finding.text)))
         }
-        if !holds { worst = ExitStatus.worse(worst, .checkFailed) }
-      } catch { worst = ExitStatus.worse(worst, error.report()) }
+        if !holds { worstStatus = ExitStatus.worse(worstStatus, .checkFailed) }
+      } catch { worstStatus = ExitStatus.worse(worstStatus, error.report()) }
     }
     if json { try printJSON(reports) }
-    if let worst { throw ExitCode(worst.rawValue) }
+    if let worstStatus { throw ExitCode(worstStatus.rawValue) }
   }
 
   private func readSeeds() throws -> Range<UInt64> {
@@ -82,7 +89,7 @@ struct ProveCommand: ParsableCommand {
       for line in counterexample.lines { say("          \(line)") }
       if !finding.holds { say("reproduce: netsplit prove \(shellWord(file)) --seeds \(counterexample.seed)") }
     }
-    let count = findings.count { $0.holds }
-    say("\(shownPath(file)): \(count) of \(findings.count) claims hold")
+    let provenCount = findings.count { $0.holds }
+    say("\(shownPath(file)): \(provenCount) of \(findings.count) claims hold")
   }
 }

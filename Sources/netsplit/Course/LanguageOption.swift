@@ -3,7 +3,7 @@ import App
 import ArgumentParser
 import Lessons
 
-/// The language of translated lessons: from the option, or else the configuration, or else the environment.
+/// The `--lang` option, which selects the language of the lessons.
 struct LanguageOption: ParsableArguments {
   @Option(help: "The lesson language, such as de. Default: your locale's.")
   var lang: String?
@@ -14,6 +14,7 @@ struct LanguageOption: ParsableArguments {
     }
   }
 
+  /// Returns the preferred languages. The option overrides the settings, which override the locale.
   func languages(_ settings: Settings) -> Languages {
     lang.flatMap { Languages($0) } ?? settings.languages
       ?? Languages(environment: ProcessInfo.processInfo.environment)

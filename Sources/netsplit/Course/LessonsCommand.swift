@@ -8,12 +8,14 @@ import Lessons
 import Sessions
 import Systems
 
+/// `netsplit lessons`, which lists or searches the lessons, or prints a lesson's reference card.
 struct LessonsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lessons", abstract: "List the lessons in course order.",
     discussion:
       "netsplit looks for lessons in NETSPLIT_LESSONS, then in ./lessons, then next to the executable, and "
       + "falls back to the built-in ones. Your own are added from ~/.local/share/netsplit/lessons.")
+
   @Argument(help: "A topic to search for, such as clock or linearizable.") var words: [String] = []
   @Option(help: "The folder to read lessons from.") var lessons: String?
   @OptionGroup var language: LanguageOption
@@ -21,6 +23,7 @@ struct LessonsCommand: ParsableCommand {
   @Option(help: "Print a lesson's reference card: terms, answers and solutions.") var card: String?
   @Flag(help: "Print JSON.") var json = false
 
+  /// One lesson in the list. The property names are the JSON keys.
   struct Row: Encodable {
     let id: String?
     let path: String
@@ -29,11 +32,15 @@ struct LessonsCommand: ParsableCommand {
     let minutes: Int?
     let title: String?
     let concepts: [String]
+    /// The IDs of the lesson's prerequisites.
     let needs: [String]
+    /// Whether the lesson is part of the fast track.
     let isOnTrack: Bool
     let lang: String?
     let translations: [String]
+    /// Whether the lesson comes from the user's own lesson folder.
     let isOwn: Bool
+    /// Why the lesson can't be loaded, if it can't.
     let problem: String?
 
     init(_ entry: LessonShelf.Entry) {
@@ -74,40 +81,45 @@ struct LessonsCommand: ParsableCommand {
       for line in PlainText().lines(of: ReferenceCard(lesson).paragraphs) { say(line) }
       return
     }
-    let all = (track ? shelf.fastTrack : shelf.entries).map(Row.init)
-    let text = words.joined(separator: " ")
-    let meanings = Glossary.entries(for: text)
-    let rows = all.filter { row in
-      Glossary.isMentioned(text, in: [row.id, row.title].compactMap(\.self) + row.concepts)
-        || meanings.contains { $0.lesson == row.id }
+    let allRows = (track ? shelf.fastTrack : shelf.entries).map(Row.init)
+    let query = words.joined(separator: " ")
+    let definitions = Glossary.entries(for: query)
+    let rows = allRows.filter { row in
+      Glossary.isMentioned(query, in: [row.id, row.title].compactMap(\.self) + row.concepts)
+        || definitions.contains { $0.lesson == row.id }
     }
-    if json { try printJSON(rows) } else { print(rows) }
-    if !json { for entry in meanings { say("\(entry.word): \(entry.sentence) (\(entry.lesson))") } }
-    guard words.isEmpty || !rows.isEmpty || all.isEmpty else {
+    if json {
+      try printJSON(rows)
+    } else {
+      print(rows)
+      for entry in definitions { say("\(entry.word): \(entry.sentence) (\(entry.lesson))") }
+    }
+    guard words.isEmpty || !rows.isEmpty || allRows.isEmpty else {
       throw ExitStatus.checkFailed.error(
-        "no lesson matches \(quotedForMessage(text))")
+        "no lesson matches \(quotedForMessage(query))")
     }
     for problem in shelf.entries.compactMap(\.problem) + shelf.problems { warn(problem) }
     guard rows.isEmpty else { return }
     guard shelf.entries.isEmpty else {
       throw ExitStatus.cannotOpen.error("no fast track lessons found in \(shownPath(shelf.folder ?? "."))")
     }
-    let places = shelf.searched.prefix(3).map(shownPath).joined(separator: ", ")
+    let searchedFolders = shelf.searched.prefix(3).map(shownPath).joined(separator: ", ")
     throw ExitStatus.cannotOpen.error(
-      "no lessons found (looked in \(places) and other places); use --lessons DIR")
+      "no lessons found (looked in \(searchedFolders) and other places); use --lessons DIR")
   }
 
   private func print(_ rows: [Row]) {
-    let width = rows.map { ($0.id ?? "?").count }.max() ?? 0
-    let chapters = rows.map { $0.chapter.map { "\($0) " } ?? "" }
-    let names = zip(rows, chapters).map { $1 + ($0.chapterTitle ?? "") }
-    let nameWidth = names.map(\.count).max() ?? 0
-    for (row, name) in zip(rows, names) {
+    let idWidth = rows.map { ($0.id ?? "?").count }.max() ?? 0
+    let chapters = rows.map { row in
+      let number = row.chapter.map { "\($0) " } ?? ""
+      return number + (row.chapterTitle ?? "")
+    }
+    let chapterWidth = chapters.map(\.count).max() ?? 0
+    for (row, chapter) in zip(rows, chapters) {
       let minutes = row.minutes.map { "\($0) min" } ?? ""
       let title = row.title ?? "cannot be read: \(shownPath(row.path))"
-      say(
-        (row.id ?? "?").padded(to: width + 2) + name.padded(to: nameWidth + 2) + minutes.padded(to: 8) + title
-      )
+      let id = row.id ?? "?"
+      say(id.padded(to: idWidth + 2) + chapter.padded(to: chapterWidth + 2) + minutes.padded(to: 8) + title)
     }
   }
 }

@@ -8,7 +8,7 @@ import Lessons
 import Sessions
 import Systems
 
-/// Shows, exports, imports or resets the progress of the learner.
+/// `netsplit progress`, which shows the learner's progress. Its subcommands export, import and reset it.
 struct ProgressCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "progress", abstract: "Show, export, import or reset your progress.",
@@ -17,26 +17,31 @@ struct ProgressCommand: ParsableCommand {
 
   func run() throws {
     let files = try PersonalFiles.current
-    guard files.progressFile.exists else { return say("You haven't started any lessons yet.") }
+    guard files.progressFile.exists else {
+      say("You haven't started any lessons yet.")
+      return
+    }
     var progress = try files.progressFile.read(strictlyFor: "read")
     progress.rename(LessonShelf(.current(), systems: .netsplit, panels: PanelInfo.lessonNames).renamedIDs)
     let states = progress.lessons.map { (id: $0, state: progress.state(of: $0)) }
-    let done = states.count { $0.state == .done }
-    let begun = states.count { if case .at = $0.state { true } else { false } }
-    say("\(count(done, "lesson")) done, \(begun) started, \(count(progress.answers.count, "answer")) given.")
+    let doneCount = states.count { $0.state == .done }
+    let startedCount = states.count { if case .at = $0.state { true } else { false } }
+    let answers = count(progress.answers.count, "answer")
+    say("\(count(doneCount, "lesson")) done, \(startedCount) started, \(answers) given.")
     let width = states.map(\.id.count).max() ?? 0
     for (id, state) in states {
       let step = progress.step(in: id)
-      let words =
+      let status =
         switch state {
         case .untouched: "opened"
         case .at(let step): "at \(step)"
         case .done: step.map { "done, again at \($0)" } ?? "done"
         }
-      say("\(id.padded(to: width + 2))\(words)")
+      say("\(id.padded(to: width + 2))\(status)")
     }
   }
 
+  /// `netsplit progress card`, which prints a summary to share.
   struct Card: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "card", abstract: "Print a shareable summary of lessons done, dates and hints used.")
@@ -49,73 +54,88 @@ struct ProgressCommand: ParsableCommand {
     }
   }
 
+  /// `netsplit progress export`, which writes the progress in a form that `import` reads.
   struct Export: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "export", abstract: "Write your progress to a file or to standard output.")
+
     @Argument(help: "The file to write. Default: standard output.") var file: String?
 
     func run() throws {
       let progress = try PersonalFiles.current.progressFile.read(strictlyFor: "export")
-      guard let file else { return say(progress.text, ending: "") }
+      guard let file else {
+        say(progress.text, ending: "")
+        return
+      }
       do {
         try TextFile.write(file, progress.text)
       } catch { throw ExitStatus.cannotOpen.error("\(error)") }
     }
   }
 
+  /// `netsplit progress import`, which merges an exported file into the saved progress.
   struct Import: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "import", abstract: "Merge in progress from another machine. Nothing is lost.")
+
     @Argument(help: "A file from `netsplit progress export`.") var file: String
 
     func run() throws {
-      let other = try ProgressFile.read(file)
+      let importedProgress = try ProgressFile.read(file)
       let files = try PersonalFiles.current
       guard files.prepare() else { throw ExitStatus.cannotOpen.error(files.obstacle) }
-      let before = files.progressFile.read()
-      if let problem = before.problem { warn("netsplit: \(problem)") }
-      let outcome = files.progressFile.apply([.merge(other)], known: before.progress)
+      let original = files.progressFile.read()
+      if let problem = original.problem { warn("netsplit: \(problem)") }
+      let outcome = files.progressFile.apply([.merge(importedProgress)], known: original.progress)
       if let problem = outcome.problem { warn("netsplit: \(problem)") }
       guard outcome.isWritten else { throw ExitCode(ExitStatus.cannotOpen.rawValue) }
-      let answers = outcome.progress.answers.count - before.progress.answers.count
-      let done = finished(outcome.progress) - finished(before.progress)
-      say("Imported: \(count(done, "lesson")) done, \(count(answers, "answer")).")
+      let newAnswerCount = outcome.progress.answers.count - original.progress.answers.count
+      let newLessonCount = finished(outcome.progress) - finished(original.progress)
+      say("Imported: \(count(newLessonCount, "lesson")) done, \(count(newAnswerCount, "answer")).")
     }
+
     private func finished(_ progress: Lessons.Progress) -> Int {
       progress.lessons.count { progress.state(of: $0) == .done }
     }
   }
 
+  /// `netsplit progress reset`, which clears the progress after backing it up.
   struct Reset: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "reset", abstract: "Reset all progress, or just one lesson's, and keep a backup.")
+
     @Option(help: "Reset only the lesson with this id.") var lesson: String?
 
     func run() throws {
       let files = try PersonalFiles.current
       if let lesson {
-        let known = try files.progressFile.read(strictlyFor: "reset").lessons
-        guard known.contains(lesson) else {
+        let lessonIDs = try files.progressFile.read(strictlyFor: "reset").lessons
+        guard lessonIDs.contains(lesson) else {
           throw ExitStatus.usage.error(
-            "no progress for lesson \(quotedForMessage(lesson))\(didYouMean(lesson, among: known))")
+            "no progress for lesson \(quotedForMessage(lesson))\(didYouMean(lesson, among: lessonIDs))")
         }
       }
-      let (outcome, aside) = files.progressFile.reset(lesson: lesson)
+      let (outcome, backupPath) = files.progressFile.reset(lesson: lesson)
       if let problem = outcome.problem { warn("netsplit: \(problem)") }
       guard outcome.isWritten else { throw ExitCode(ExitStatus.cannotOpen.rawValue) }
-      guard let aside else { return say("There was nothing to reset.") }
-      say("Reset: \(lesson ?? "all progress"). A backup is in \(shownPath(aside)).")
+      guard let backupPath else {
+        say("There was nothing to reset.")
+        return
+      }
+      say("Reset: \(lesson ?? "all progress"). A backup is in \(shownPath(backupPath)).")
     }
   }
 }
 
-/// `1 lesson`, `2 lessons`.
-private func count(_ number: Int, _ word: String) -> String { "\(number) \(word)\(number == 1 ? "" : "s")" }
+/// Formats a number with a singular or plural noun: `1 lesson`, `2 lessons`.
+private func count(_ number: Int, _ noun: String) -> String {
+  "\(number) \(noun)\(number == 1 ? "" : "s")"
+}
 
 extension PersonalFiles {
-  /// The store of the user who runs the program.
+  /// The current user's files.
   ///
-  /// - Throws: An exit code if the environment doesn't say where the files go.
+  /// - Throws: An exit code if the environment doesn't say where they're stored.
   static var current: PersonalFiles {
     get throws {
       let files = PersonalFiles(environment: ProcessInfo.processInfo.environment)
@@ -128,9 +148,9 @@ extension PersonalFiles {
 }
 
 extension ProgressFile {
-  /// Reads a progress file.
+  /// Reads the progress file at `path`.
   ///
-  /// - Throws: the error that ends the subcommand, after its message is printed.
+  /// - Throws: An exit code, after printing why the file can't be opened or parsed.
   static func read(_ path: String) throws -> Lessons.Progress {
     do {
       return try progress(in: path)
@@ -140,8 +160,9 @@ extension ProgressFile {
     } catch { throw ExitStatus.badInput.error(at: "\(error)") }
   }
 
-  /// Reads the progress so far. It fails when the file cannot be read, so that the subcommand does not
-  /// change the file.
+  /// Reads the saved progress without ever modifying the file. A missing or damaged file is an error.
+  ///
+  /// - Parameter action: The verb for the error message "there is no progress to export yet".
   func read(strictlyFor action: String) throws -> Lessons.Progress {
     guard exists else {
       throw ExitStatus.cannotOpen.error("there is no progress to \(action) yet (\(shownPath(path)))")

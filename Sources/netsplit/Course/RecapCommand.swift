@@ -7,10 +7,12 @@ import Lessons
 import Sessions
 import Systems
 
+/// `netsplit recap`, which prints a lesson's recap as plain text.
 struct RecapCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "recap",
     abstract: "Print a lesson's recap: the interview answer, the algorithm and real-world use.")
+
   @Argument(help: "The lesson's id, as listed by `netsplit lessons`.") var lesson: String
   @Option(help: "The folder to read lessons from.") var lessons: String?
   @OptionGroup var language: LanguageOption
@@ -21,16 +23,16 @@ struct RecapCommand: ParsableCommand {
     let shelf = LessonShelf(
       .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
       languages: language.languages(settings))
-    let found: Lesson
+    let loadedLesson: Lesson
     do {
-      found = try shelf.lesson(lesson)
+      loadedLesson = try shelf.lesson(lesson)
     } catch {
       if case .unknown = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
       throw ExitCode(error.report().rawValue)
     }
-    guard let recap = ReferenceCard(recapOf: found) else {
+    guard let recap = ReferenceCard(recapOf: loadedLesson) else {
       throw ExitStatus.badInput.error(
-        "\(found.header.id) has no recap; try `netsplit lessons --card \(found.header.id)`")
+        "\(loadedLesson.header.id) has no recap; try `netsplit lessons --card \(loadedLesson.header.id)`")
     }
     for line in PlainText().lines(of: recap.paragraphs) { say(line) }
   }

@@ -3,6 +3,7 @@ import App
 import ArgumentParser
 import Console
 
+/// `netsplit review`, which asks the spaced-repetition questions that are due, or the final review.
 struct ReviewCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "review", abstract: "Answer the review questions that are due.",
@@ -11,6 +12,7 @@ struct ReviewCommand: ParsableCommand {
       + "and 21 days, with different names and shuffled options. Press a number and then Enter to answer; "
       + "the left and right arrows set an optional confidence. With --plain, or without a capable "
       + "terminal, questions are asked line by line.")
+
   @Flag(help: "Use plain text, line by line.") var plain = false
   @Flag(name: .customLong("final"), help: "Take the twelve-question final review.") var isFinal = false
   @OptionGroup var screen: ScreenOptions
@@ -22,16 +24,18 @@ struct ReviewCommand: ParsableCommand {
   func run() throws {
     if plain {
       let environment = ProcessInfo.processInfo.environment
-      return try converse(screen.program(PersonalFiles(environment: environment), environment))
+      try converse(screen.program(PersonalFiles(environment: environment), environment))
+      return
     }
     try screen.run { app in
-      guard let sentence = app.openReview(isFinal: isFinal) else { return }
-      say(sentence)
+      guard let explanation = app.openReview(isFinal: isFinal) else { return }
+      say(explanation)
       throw ExitCode.success
     } orElse: { app, _ in
       try converse(app)
     }
   }
+
   private func converse(_ app: App) throws {
     var app = app
     if isFinal { _ = app.openReview(isFinal: true) }

@@ -3,14 +3,17 @@ import ArgumentParser
 import Console
 import Lessons
 
+/// `netsplit stats`, which summarizes the learner's answers, confidence and use of hints.
 struct StatsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "stats", abstract: "Summarize your answers, confidence and hints.",
     discussion:
       "Reads your local progress file; nothing leaves this machine. Options are numbered as in the lesson, "
       + "even if a review shuffled them.")
+
   @Flag(help: "Print JSON.") var json = false
 
+  /// How often the learner chose one option of a question, broken down by confidence.
   struct Row: Encodable {
     let lesson: String
     let question: String
@@ -22,9 +25,25 @@ struct StatsCommand: ParsableCommand {
     let certain: Int
     let unrated: Int
   }
+
+  /// The output of `--json`. The property names are the JSON keys.
   struct Report: Encodable {
-    struct Level: Encodable { let sure: Int, right: Int, answers: Int }
-    struct Hints: Encodable { let lesson: String, count: Int }
+    /// The learner's accuracy at one confidence level.
+    struct Level: Encodable {
+      /// The confidence level, from 1 (a guess) to 3 (certain).
+      let sure: Int
+      /// The number of correct answers.
+      let right: Int
+      /// The total number of answers.
+      let answers: Int
+    }
+
+    /// The number of hints used in one lesson.
+    struct Hints: Encodable {
+      let lesson: String
+      let count: Int
+    }
+
     let options: [Row]
     let calibration: [Level]
     let hints: [Hints]
@@ -37,10 +56,14 @@ struct StatsCommand: ParsableCommand {
       progress = try files.progressFile.read(strictlyFor: "count")
     }
     let stats = AnswerStats(progress.answers)
-    if json { return try printJSON(report(stats, progress)) }
-    let answers = stats.questions.isEmpty ? ["You haven't answered any questions yet."] : table(stats)
+    if json {
+      try printJSON(report(stats, progress))
+      return
+    }
+    var lines = stats.questions.isEmpty ? ["You haven't answered any questions yet."] : table(stats)
     let hints = progress.hints.map { "\($0.lesson) \($0.count)" }.joined(separator: ", ")
-    say((answers + (hints.isEmpty ? [] : ["", "Hints used: \(hints)"])).joined(separator: "\n"))
+    if !hints.isEmpty { lines += ["", "Hints used: \(hints)"] }
+    say(lines.joined(separator: "\n"))
   }
 
   private func report(_ stats: AnswerStats, _ progress: Lessons.Progress) -> Report {
@@ -67,20 +90,23 @@ struct StatsCommand: ParsableCommand {
     for question in stats.questions {
       for (index, option) in question.options.enumerated() {
         let title = index == 0 ? name(question) : ""
-        lines.append(
-          title.padded(to: width) + right(option.option, 6) + "  "
-            + (option.isRight ? "right" : "wrong").padded(to: 7) + "  " + right(option.counts[0], 5) + "  "
-            + right(option.counts[1], 8) + "  " + right(option.counts[2], 7) + "  "
-            + right(option.unrated, 7))
+        let verdict = option.isRight ? "right" : "wrong"
+        let columns = [
+          right(option.option, 6), verdict.padded(to: 7), right(option.counts[0], 5),
+          right(option.counts[1], 8), right(option.counts[2], 7), right(option.unrated, 7),
+        ]
+        lines.append(title.padded(to: width) + columns.joined(separator: "  "))
       }
     }
-    let words = ["a guess", "\"I think so\"", "\"certain\""]
-    return lines + [""]
-      + stats.calibration.map { level in
-        let share = level.percent.map { "\(level.right) of \(level.count) right, \($0)%" } ?? "no answer"
-        return "Given as \(words[level.sure - 1]): \(share)"
-      }
+    let confidenceLabels = ["a guess", "\"I think so\"", "\"certain\""]
+    lines.append("")
+    for level in stats.calibration {
+      let accuracy = level.percent.map { "\(level.right) of \(level.count) right, \($0)%" } ?? "no answer"
+      lines.append("Given as \(confidenceLabels[level.sure - 1]): \(accuracy)")
+    }
+    return lines
   }
+
   private func right(_ number: Int, _ width: Int) -> String {
     let text = "\(number)"
     return String(repeating: " ", count: max(0, width - text.count)) + text

@@ -3,7 +3,7 @@ import ArgumentParser
 import Console
 import Engine
 
-/// `netsplit help commands`: the subcommands of the program, the commands of a run, and the exit statuses.
+/// `netsplit help commands`: the subcommands, the commands available during a run, and the exit statuses.
 enum CommandsHelp {
   static var page: HelpPage {
     var page = HelpPage("Commands")
@@ -109,22 +109,26 @@ enum CommandsHelp {
     page.list(lines(beginningWith: ViewCommand.names + ["set"]) { $0.first != "set" || isSetting($0) })
   }
 
-  /// The examples of `CommandTable` for these names, in their order, each with its title and its key.
+  /// Returns a table row for each distinct example of these commands in `CommandTable`, in the order of
+  /// `names`. A row has the example, then its title and key.
   private static func lines(
-    beginningWith names: [String], where fits: ([Substring]) -> Bool
+    beginningWith names: [String], where isIncluded: ([Substring]) -> Bool
   ) -> [(String, String)] {
-    var told: Set<String> = []
+    var seenCommands: Set<String> = []
     return names.flatMap { name in
       CommandTable.rows.compactMap { row in
         let words = row.command.split(separator: " ")
-        guard words.first.map(String.init) == name, fits(words), told.insert(row.command).inserted else {
+        guard words.first.map(String.init) == name, isIncluded(words),
+          seenCommands.insert(row.command).inserted
+        else {
           return nil
         }
         return (row.command, row.title + (row.key.isEmpty ? "" : " (`\(row.key)`)"))
       }
     }
   }
-  /// Whether the line changes a setting of the program, and not of the system.
+
+  /// Whether the command changes one of netsplit's own settings, as opposed to a simulated system's.
   private static func isSetting(_ words: [Substring]) -> Bool {
     words.first == "set" && words.count > 1 && Setting.names.contains(String(words[1]))
   }

@@ -3,7 +3,7 @@ import Console
 import Lessons
 import Sessions
 
-/// `netsplit help files`: the files that the program keeps, its settings, and the folders of lessons.
+/// `netsplit help files`: the files that netsplit saves, its settings, and where it looks for lessons.
 enum FilesHelp {
   static var page: HelpPage {
     var page = HelpPage("Files")
@@ -44,10 +44,10 @@ enum FilesHelp {
     return page
   }
 
-  /// The path of a folder, or of a part of it, with the environment variable that changes the path.
-  private static func place(_ folder: PersonalFolder, _ part: String? = nil) -> String {
-    let rest = "/netsplit" + (part.map { "/\($0)" } ?? "")
-    return "`~/\(folder.usual)\(rest)`, or in `$\(folder.variable)\(rest)` if that variable is set"
+  /// Describes the location of a folder or subfolder, and the environment variable that overrides it.
+  private static func place(_ folder: PersonalFolder, _ subfolder: String? = nil) -> String {
+    let suffix = "/netsplit" + (subfolder.map { "/\($0)" } ?? "")
+    return "`~/\(folder.usual)\(suffix)`, or in `$\(folder.variable)\(suffix)` if that variable is set"
   }
 
   private static func progress(_ page: inout HelpPage) {

@@ -1,4 +1,4 @@
-/// A text of `netsplit help`: sections with sentences, tables and examples, in lines of at most 80 columns.
+/// Builds the text of a help topic from sections, paragraphs, tables and examples, wrapped to 80 columns.
 struct HelpPage {
   static let width = 80
   private(set) var lines: [String]
@@ -9,17 +9,17 @@ struct HelpPage {
 
   mutating func section(_ title: String) { lines += ["", title.uppercased()] }
 
-  /// Adds a paragraph. No line break separates words between back quotes.
+  /// Adds a paragraph. Text in backticks is never split across lines.
   mutating func say(_ paragraph: String) { lines += [""] + HelpPage.set(paragraph, indent: 0) }
 
-  /// Adds a table of names and their explanations. A name that is too long has a line of its own.
-  mutating func list(_ entries: [(name: String, sentence: String)], column: Int = 26) {
-    let widest = entries.map(\.name.count).filter { $0 <= column }.max() ?? column
+  /// Adds a table of names and descriptions. A name longer than `maxNameWidth` gets a line of its own.
+  mutating func list(_ entries: [(name: String, summary: String)], column maxNameWidth: Int = 26) {
+    let nameWidth = entries.map(\.name.count).filter { $0 <= maxNameWidth }.max() ?? maxNameWidth
     lines.append("")
-    for (name, sentence) in entries {
-      var rows = HelpPage.set(sentence, indent: widest + 4)
-      if name.count <= widest {
-        rows[0] = "  " + name.padded(to: widest + 2) + rows[0].dropFirst(widest + 4)
+    for (name, summary) in entries {
+      var rows = HelpPage.set(summary, indent: nameWidth + 4)
+      if name.count <= nameWidth {
+        rows[0] = "  " + name.padded(to: nameWidth + 2) + rows[0].dropFirst(nameWidth + 4)
       } else {
         rows.insert("  " + name, at: 0)
       }
@@ -28,30 +28,35 @@ struct HelpPage {
   }
 
   /// Adds examples, each on its own line.
-  mutating func show(_ example: String...) { lines += [""] + example.map { "  " + $0 } }
+  mutating func show(_ examples: String...) { lines += [""] + examples.map { "  " + $0 } }
 
+  /// Wraps a paragraph to the page width, indenting every line by `indent` spaces.
   private static func set(_ paragraph: String, indent: Int) -> [String] {
-    let edge = String(repeating: " ", count: indent)
-    var rows = [edge]
+    let margin = String(repeating: " ", count: indent)
+    var rows = [margin]
     for word in words(of: paragraph) {
-      let last = rows.count - 1
-      if rows[last].count == indent {
-        rows[last] += word
-      } else if rows[last].count + 1 + word.count <= width {
-        rows[last] += " " + word
+      let lastIndex = rows.count - 1
+      if rows[lastIndex].count == indent {
+        rows[lastIndex] += word
+      } else if rows[lastIndex].count + 1 + word.count <= width {
+        rows[lastIndex] += " " + word
       } else {
-        rows.append(edge + word)
+        rows.append(margin + word)
       }
     }
     return rows
   }
 
-  /// Splits a paragraph at spaces. Text between back quotes is one word.
+  /// Splits a paragraph at spaces. Text in backticks counts as one word.
   private static func words(of paragraph: String) -> [String] {
     var words: [String] = []
     var isQuoted = false
     for part in paragraph.split(separator: " ") {
-      if isQuoted { words[words.count - 1] += " " + part } else { words.append(String(part)) }
+      if isQuoted {
+        words[words.count - 1] += " " + part
+      } else {
+        words.append(String(part))
+      }
       if part.count(where: { $0 == "`" }) % 2 == 1 { isQuoted.toggle() }
     }
     return words

@@ -3,23 +3,24 @@ import Console
 import Engine
 import Lessons
 
-/// The topics of `netsplit help` besides the subcommands. Their texts are made from the tables that
-/// the program uses.
+/// A topic of `netsplit help` other than a subcommand. The text is generated from the tables that the
+/// program itself uses, so it stays up to date.
 enum HelpTopic: String, CaseIterable {
   case keys, commands, histories, files, terminals, lesson
 
   static let names = allCases.map(\.rawValue)
 
-  /// The topic that the arguments ask for, as in `netsplit help keys`; nil when they ask for something else.
+  /// Returns the topic that a command line such as `netsplit help keys` requests, or nil for any other
+  /// command line.
   ///
-  /// - Throws: the error for wrong usage, when the word is neither a topic nor one of the subcommands.
+  /// - Throws: A usage error if the argument of `help` is neither a topic nor a subcommand.
   static func asked(for arguments: [String], subcommands: [String]) throws -> HelpTopic? {
     guard arguments.count == 2, arguments[0] == "help", !arguments[1].hasPrefix("-") else { return nil }
-    let word = arguments[1]
-    if let topic = HelpTopic(rawValue: word) { return topic }
-    guard !subcommands.contains(word) else { return nil }
+    let name = arguments[1]
+    if let topic = HelpTopic(rawValue: name) { return topic }
+    guard !subcommands.contains(name) else { return nil }
     throw ExitStatus.usage.error(
-      "no help on \(quotedForMessage(word))\(didYouMean(word, among: names + subcommands)) "
+      "no help on \(quotedForMessage(name))\(didYouMean(name, among: names + subcommands)) "
         + "(topics: \(names.joined(separator: ", ")); subcommands: `netsplit help` lists them)")
   }
 

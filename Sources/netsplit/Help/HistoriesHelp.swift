@@ -113,7 +113,7 @@ enum HistoriesHelp {
 }
 
 extension Consistency {
-  /// The promise in plain words, for people who have not read the papers.
+  /// Describes the guarantee for people who haven't read the papers.
   fileprivate var sentence: String {
     switch self {
     case .sequential: "one total order explains every response and preserves each client's order"

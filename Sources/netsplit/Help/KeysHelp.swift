@@ -1,7 +1,7 @@
 import App
 import Views
 
-/// `netsplit help keys`: the keys of `CommandTable`, and what they are for.
+/// `netsplit help keys`: the key bindings, and how to use the features behind them.
 enum KeysHelp {
   static var page: HelpPage {
     var page = HelpPage("Keys")
@@ -23,7 +23,7 @@ enum KeysHelp {
     return page
   }
 
-  /// The keys that work everywhere, grouped by topic, then the keys of single panels.
+  /// The global keys, grouped by topic, followed by each panel's own keys.
   private static var sections: [(title: String, rows: [TableRow])] {
     var sections: [(title: String, rows: [TableRow])] = []
     for row in CommandTable.rows where !row.keys.isEmpty {

@@ -3,8 +3,7 @@ import Console
 import Views
 import TUI
 
-/// `netsplit help terminals`: which terminals work, what they can show, and how to use the program
-/// without a screen.
+/// `netsplit help terminals`: supported terminals and their features, and how to use plain mode.
 enum TerminalsHelp {
   static var page: HelpPage {
     var page = HelpPage("Terminals")

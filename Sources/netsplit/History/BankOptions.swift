@@ -9,9 +9,12 @@ struct BankOptions: ParsableArguments {
   var accounts: Int?
   @Flag(help: "For bank: allow balances below zero.") var negativeBalances = false
 
+  /// Whether the user passed none of these options.
   var isEmpty: Bool { total == nil && accounts == nil && !negativeBalances }
 
-  /// - Throws: the error for wrong usage, after its message is printed.
+  /// Returns a bank checker configured with these options.
+  ///
+  /// - Throws: A usage error if `--accounts` is less than 1.
   func checker() throws -> Bank {
     if let accounts, accounts < 1 {
       throw ExitStatus.usage.error("--accounts \(accounts): expected 1 or more")

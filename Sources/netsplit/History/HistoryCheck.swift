@@ -2,93 +2,98 @@ import HistoryAnalysis
 import Checkers
 import Engine
 
-/// The check of one history, with what had to be assumed about it.
+/// Checks one history, inferring the options that the user left out, and holds the result.
 struct HistoryCheck {
   private(set) var history: History
   private(set) var report = Report(.ok)
-  /// What the user did not say and the check has taken from the history, as a clause behind the verdict.
+  /// What the check inferred from the history, as a phrase that follows the verdict: "with an initial value
+  /// of 0".
   private(set) var assumption: String?
-  /// Sentences about the input, such as one that names an option.
+  /// Remarks for the user, such as which option to try next.
   private(set) var notes: [String] = []
 
+  /// Runs the check.
+  ///
   /// - Parameters:
-  ///   - initial: the value of each key before the first write; nil when the user has not said it.
-  ///   - independent: whether the reader has already taken the values as `[key value]`.
+  ///   - initial: Each key's value before the first write, or nil if the user didn't specify one.
+  ///   - independent: Whether the parser has already split each value into `[key value]`.
+  /// - Throws: A `Diagnostic` for the first operation that the model doesn't support.
   init(
-    _ history: History, _ question: HistoryQuestion, initial: Value?, independent: Bool, within bounds: Bounds
+    _ history: History, _ specification: HistoryQuestion, initial: Value?, independent: Bool,
+    within bounds: Bounds
   ) throws(Diagnostic) {
     self.history = history
     guard !history.calls.isEmpty else {
       notes = ["the history has no operations, so there's nothing to check"]
       return
     }
-    if !independent, let (split, witness) = history.withIndependentKeys {
-      self.history = split
+    if !independent, let (keyedHistory, witness) = history.withIndependentKeys {
+      self.history = keyedHistory
       let call = history.calls[witness]
-      let place = call.line.map { " in line \($0)" } ?? ""
+      let location = call.line.map { " in line \($0)" } ?? ""
       notes.append(
-        "each value is read as [key value], as with --independent, because of \(call.words)\(place)")
+        "each value is read as [key value], as with --independent, because of \(call.words)\(location)")
     }
-    report = try question.report(on: self.history, initial: initial, within: bounds)
-    if initial == nil, report.verdict == .notOk { try tryInitialValues(question, within: bounds) }
+    report = try specification.report(on: self.history, initial: initial, within: bounds)
+    if initial == nil, report.verdict == .notOk { try tryInitialValues(specification, within: bounds) }
     if report.verdict == .ok, let gap {
       report.verdict = .unknown
       report.obstacle = gap
     }
   }
 
-  /// A check that was given up before it had a report.
+  /// Creates the result of a check that timed out.
   init(abandonedAfter seconds: Int) {
     history = History()
     report = Report(.unknown, obstacle: "the check timed out")
     notes = ["the check was stopped after \(seconds) s; raise --seconds to give it longer"]
   }
 
-  /// Why finding no violation doesn't make this history ok; nil when it does.
+  /// Why the history can't be called ok even though no violation was found, or nil if it can.
   private var gap: String? {
     if let call = history.calls.first(where: \.lacksValue) {
       return
         "the \(call.function) that begins in line \(call.line ?? 0) succeeded but has no \"value\" field, "
         + "so it couldn't be checked"
     }
-    return history.calls.contains { $0.outcome == .ok }
-      ? nil : "no operation succeeded, so there is nothing to check"
+    let hasSuccess = history.calls.contains { $0.outcome == .ok }
+    return hasSuccess ? nil : "no operation succeeded, so there is nothing to check"
   }
 
-  /// Accepts a history that is only wrong because its keys didn't begin empty.
-  private mutating func tryInitialValues(_ question: HistoryQuestion, within bounds: Bounds)
+  /// Retries a failed check with common initial values, in case the keys didn't start out empty.
+  private mutating func tryInitialValues(_ specification: HistoryQuestion, within bounds: Bounds)
     throws(Diagnostic)
   {
-    for value in usualBeginnings where question.canBegin(with: value) {
-      // This is a second try, which may not take much longer than the first.
-      var few = bounds
-      few.steps = min(bounds.steps, 10 * report.steps + 1_000_000)
-      let second = try question.report(on: history, initial: value, explaining: false, within: few)
-      guard second.verdict == .ok else { continue }
-      report = second
+    for value in usualBeginnings where specification.canBegin(with: value) {
+      // Limit the retry in proportion to the first attempt, so that a guess can't dominate the running time.
+      var retryBounds = bounds
+      retryBounds.steps = min(bounds.steps, 10 * report.steps + 1_000_000)
+      let retryReport = try specification.report(
+        on: history, initial: value, explaining: false, within: retryBounds)
+      guard retryReport.verdict == .ok else { continue }
+      report = retryReport
       assumption = "with an initial value of \(EDN(value: value))"
       notes.append(
         "it's not ok if keys started out empty; pass --initial nil to check that, or "
           + "--initial \(shellWord(EDN(value: value).description)) to confirm this value")
       return
     }
-    noteInitialValue(question)
+    noteInitialValue(specification)
   }
 
-  /// The values that databases often begin with, as far as an operation has found them.
+  /// The common default values of databases that some operation in this history observed.
   private var usualBeginnings: [Value] {
-    let usual: [Value] = [.int(0), .text(""), .bool(false), .list([])]
-    return usual.filter { value in history.calls.contains { $0.found == value } }
+    let defaults: [Value] = [.int(0), .text(""), .bool(false), .list([])]
+    return defaults.filter { value in history.calls.contains { $0.found == value } }
   }
 
-  /// Names the option for a value that nobody wrote, because it may have been there at the start.
-  private mutating func noteInitialValue(_ question: HistoryQuestion) {
+  /// Suggests `--initial` if a client read a value that nobody wrote, since it may have been there all along.
+  private mutating func noteInitialValue(_ specification: HistoryQuestion) {
     guard let finding = report.findings.first(where: { $0.name == "thin-air read" }),
-      let value = finding.calls.compactMap({
-        history.calls[$0].outcome == .ok ? history.calls[$0].found : nil
-      })
-      .first, question.canBegin(with: value)
+      let index = finding.calls.first(where: { history.calls[$0].outcome == .ok })
     else { return }
+    let value = history.calls[index].found
+    guard specification.canBegin(with: value) else { return }
     let text = EDN(value: value).description
     notes.append("if \(text) was there before the first write, pass --initial \(shellWord(text))")
   }

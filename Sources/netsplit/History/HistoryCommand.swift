@@ -6,11 +6,13 @@ import Dispatch
 import Engine
 import Sessions
 
+/// `netsplit history`, which groups the subcommands for operation histories.
 struct HistoryCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "history", abstract: "Work with histories of client requests and responses.",
     subcommands: [Check.self])
 
+  /// `netsplit history check`, which checks history files against a consistency model.
   struct Check: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "check", abstract: "Check histories against a consistency model and explain violations.",
@@ -25,7 +27,7 @@ struct HistoryCommand: ParsableCommand {
         too little information.
 
         Models:
-        \(HistoryQuestion.models.map { "  \($0.name.padded(to: 15))\($0.sentence)" }.joined(separator: "\n"))
+        \(HistoryQuestion.models.map { "  \($0.name.padded(to: 15))\($0.summary)" }.joined(separator: "\n"))
 
         Consistency of register: linearizable, \(HistoryQuestion.consistencies.joined(separator: ", ")); of \
         list-append and rw-register: \(HistoryQuestion.levels.joined(separator: ", ")); of set-full: \
@@ -50,78 +52,82 @@ struct HistoryCommand: ParsableCommand {
     @Flag(help: "Print JSON.") var json = false
 
     func run() throws {
-      let question = try HistoryQuestion(model: model, consistency: consistency, whole: whole, bank: bank)
-      let initial = try initial.map { try readInitial($0, question) }
-      let bytes = try readSize(memory)
-      guard steps ?? 0 >= 0, (0...1_000_000_000).contains(seconds) else {
+      let specification = try HistoryQuestion(
+        model: model, consistency: consistency, whole: whole, bank: bank)
+      let initial = try initial.map { try readInitial($0, specification) }
+      let memoryLimit = try readSize(memory)
+      guard (steps ?? 0) >= 0, (0...1_000_000_000).contains(seconds) else {
         throw ExitStatus.usage.error("--steps and --seconds can't be negative, --seconds at most 1000000000")
       }
-      var count = HistoryCount()
+      var tally = HistoryCount()
       var reports: [HistoryReport] = []
       for file in files {
         do {
-          let (verdict, report) = try check(file, question, initial, bytes: bytes)
-          count.add(verdict)
+          let (verdict, report) = try check(file, specification, initial, bytes: memoryLimit)
+          tally.add(verdict)
           if json {
             reports.append(report)
           } else {
             say(report.lines.map { escapingControls($0) }.joined(separator: "\n"))
           }
-        } catch { count.addUnread(error.report()) }
+        } catch { tally.addUnread(error.report()) }
       }
       if json {
         try printJSON(reports)
       } else if files.count > 1 {
-        say(count.text)
+        say(tally.text)
       }
-      if let ending = count.ending { throw ExitCode(ending.rawValue) }
+      if let status = tally.ending { throw ExitCode(status.rawValue) }
     }
 
-    /// The largest history that is read, in bytes.
+    /// The maximum size of a history file.
     private static let mostBytes = 256 << 20
-    /// How long after `--seconds` a checker may still hand in what it has found.
+    /// How long past `--seconds` we wait for a checker to report its partial result.
     private static var gracePeriod: DispatchTimeInterval { .milliseconds(250) }
 
+    /// Reads and checks one file. The file name `-` means standard input.
     private func check(
-      _ file: String, _ question: HistoryQuestion, _ initial: Value?, bytes: Int
+      _ file: String, _ specification: HistoryQuestion, _ initial: Value?, bytes memoryLimit: Int
     ) throws(HistoryFileError) -> (Verdict, HistoryReport) {
       let name = file == "-" ? "standard input" : file
       let text: String
-      // A log may have anything in the lines of other loggers, so its characters are not checked.
+      // Don't validate the characters, because a Jepsen log also has arbitrary output from other loggers.
       do {
         text = String(decoding: try TextFile.bytes(of: file, mostBytes: Self.mostBytes), as: UTF8.self)
       } catch { throw .text(error) }
       var bounds = Bounds.usual(seconds: seconds)
       bounds.steps = steps ?? .max
-      bounds.memory = bytes
-      // The searches watch the clock themselves. The deadline covers everything else, such as parsing.
+      bounds.memory = memoryLimit
+      // The searches enforce the time limit themselves. This deadline covers the rest, such as parsing.
       let outcome = result(by: .now() + .seconds(seconds) + Self.gracePeriod) { [bounds, independent] in
         Result { () throws(Diagnostic) -> (Verdict, HistoryReport) in
           let history = try HistoryText.read(
-            text, independent: independent, transactions: question.isTransactional)
+            text, independent: independent, transactions: specification.isTransactional)
           let check = try HistoryCheck(
-            history, question, initial: initial, independent: independent, within: bounds)
-          return (check.report.verdict, HistoryReport(file: name, check, question))
+            history, specification, initial: initial, independent: independent, within: bounds)
+          return (check.report.verdict, HistoryReport(file: name, check, specification))
         }
       }
       switch outcome {
-      case .success(let checked): return checked
-      case .failure(let diagnostic): throw .content(name, diagnostic)
-      case nil: return (.unknown, HistoryReport(file: name, HistoryCheck(abandonedAfter: seconds), question))
+      case .success(let (verdict, report)): return (verdict, report)
+      case .failure(let diagnostic): throw .content(path: name, diagnostic)
+      case nil:
+        return (.unknown, HistoryReport(file: name, HistoryCheck(abandonedAfter: seconds), specification))
       }
     }
 
-    private func readInitial(_ text: String, _ question: HistoryQuestion) throws -> Value {
+    /// Parses the value of `--initial`, which is written in EDN.
+    private func readInitial(_ text: String, _ specification: HistoryQuestion) throws -> Value {
       guard let elements = try? EDNReader.read(text), elements.count == 1 else {
         throw ExitStatus.usage.error(
           "--initial \(quotedForMessage(text)): expected one value, such as 0, nil or '\"a text\"'")
       }
       let value = elements[0].value
-      guard value == .none || question.canBegin(with: value) else {
+      guard value == .none || specification.canBegin(with: value) else {
         throw ExitStatus.usage.error(
-          "--initial \(quotedForMessage(text)): \(question.model) can't start with this value; expected a "
-            + "string for kv-append, an integer for counter, any value for registers, and no --initial "
-            + "for others"
+          "--initial \(quotedForMessage(text)): \(specification.model) can't start with this value; "
+            + "expected a string for kv-append, an integer for counter, any value for registers, "
+            + "and no --initial for others"
         )
       }
       return value
@@ -129,12 +135,14 @@ struct HistoryCommand: ParsableCommand {
   }
 }
 
-/// Why a file cannot be checked.
+/// An error that prevents a history file from being checked.
 private enum HistoryFileError: Error {
+  /// The file can't be read.
   case text(TextFileError)
-  case content(String, Diagnostic)
+  /// The file has a syntax error, or an operation that the model doesn't support.
+  case content(path: String, Diagnostic)
 
-  /// Prints the error on standard error. Returns the exit status for it.
+  /// Prints the error to standard error and returns its exit status.
   func report() -> ExitStatus {
     switch self {
     case .text(let error):
@@ -146,7 +154,7 @@ private enum HistoryFileError: Error {
   }
 }
 
-/// Counts the histories for each verdict.
+/// Counts histories by verdict, along with the files that couldn't be read.
 private struct HistoryCount {
   private var notOk = 0
   private var ok = 0
@@ -161,24 +169,31 @@ private struct HistoryCount {
     case .unknown: unknown += 1
     }
   }
-  mutating func addUnread(_ ending: ExitStatus) {
+
+  mutating func addUnread(_ status: ExitStatus) {
     unread += 1
-    unreadEnding = ExitStatus.worse(unreadEnding, ending)
+    unreadEnding = ExitStatus.worse(unreadEnding, status)
   }
+
   var text: String {
     "\(notOk + ok + unknown + unread) histories: \(notOk) not ok, \(ok) ok, \(unknown) unknown"
       + (unread > 0 ? ", \(unread) not read" : "")
   }
-  /// The exit status for all files; nil when all are ok. Unreadable files come first, then `not ok`,
-  /// then `unknown`.
-  var ending: ExitStatus? { unreadEnding ?? (notOk > 0 ? .checkFailed : unknown > 0 ? .unknown : nil) }
+
+  /// The overall exit status, or nil if every history is ok. An unreadable file takes precedence over
+  /// `not ok`, which takes precedence over `unknown`.
+  var ending: ExitStatus? {
+    if let status = unreadEnding { return status }
+    if notOk > 0 { return .checkFailed }
+    return unknown > 0 ? .unknown : nil
+  }
 }
 
-/// Parses a size such as `512MB`. Its units are powers of 1024.
+/// Parses the value of `--memory`, such as `512MB`, into bytes. Units are powers of 1024.
 func readSize(_ text: String) throws -> Int {
   let digits = text.prefix { $0.isASCII && $0.isNumber }
-  let units = ["KB": 10, "MB": 20, "GB": 30]
-  if let number = Int(digits), let shift = units[String(text.dropFirst(digits.count))],
+  let shiftByUnit = ["KB": 10, "MB": 20, "GB": 30]
+  if let number = Int(digits), let shift = shiftByUnit[String(text.dropFirst(digits.count))],
     number <= Int.max >> shift
   {
     return number << shift
@@ -188,14 +203,15 @@ func readSize(_ text: String) throws -> Int {
 
 extension Bounds {
   static var usualSeconds: Int { 60 }
-  /// The bounds of `history check` for a search that begins now.
+
+  /// Returns the bounds for a search that starts now and may run for `seconds`.
   ///
-  /// - Parameter isStopped: whether nobody waits for the answer any more.
+  /// - Parameter isCanceled: Returns true to stop the search early.
   static func usual(
-    seconds: Int = usualSeconds, or isStopped: @escaping @Sendable () -> Bool = { false }
+    seconds: Int = usualSeconds, or isCanceled: @escaping @Sendable () -> Bool = { false }
   ) -> Bounds {
     let clock = ContinuousClock()
-    let end = clock.now + .seconds(seconds)
-    return Bounds { isStopped() || clock.now >= end }
+    let deadline = clock.now + .seconds(seconds)
+    return Bounds { isCanceled() || clock.now >= deadline }
   }
 }

@@ -3,15 +3,18 @@ import Checkers
 import Console
 import Engine
 
-/// What a history is checked against: the model of the system, and the consistency that it promises.
+/// What a history is checked against: a data model and the consistency that it should provide.
 enum HistoryQuestion {
+  /// A linearizable object. If `whole` is true, all keys are checked together instead of one by one.
   case object(ModelName, whole: Bool)
+  /// Registers with a consistency model that's weaker than linearizability.
   case registers(Consistency)
   case transactions(Transactions.Kind, IsolationLevel)
   case setFull(SetFull)
   case bank(Bank)
 
-  static var models: [(name: String, sentence: String)] {
+  /// The values that `--model` accepts, each with a description for the help.
+  static var models: [(name: String, summary: String)] {
     ModelName.allCases.map { ($0.rawValue, $0.sentence) } + [
       (Transactions.Kind.listAppend.rawValue, "transactions that append to lists and read them"),
       (Transactions.Kind.register.rawValue, "transactions that write and read registers"),
@@ -19,21 +22,22 @@ enum HistoryQuestion {
       ("bank", "Jepsen's test of transfers between accounts: every read adds up to --total"),
     ]
   }
+
   static var consistencies: [String] { Consistency.allCases.map(\.rawValue) }
   static var levels: [String] { IsolationLevel.allCases.map(\.rawValue) }
 
-  /// Reads the options that choose and configure the checker.
+  /// Creates a specification from the options of `history check`.
   ///
-  /// - Throws: the error for wrong usage, after its message is printed.
+  /// - Throws: A usage error if a name is unknown or an option doesn't apply to the model.
   init(model: String, consistency: String?, whole: Bool, bank: BankOptions) throws {
-    func refuse(_ option: String, _ word: String, among known: [String]) -> any Error {
+    func invalidChoice(_ option: String, _ value: String, among choices: [String]) -> any Error {
       ExitStatus.usage.error(
-        "\(option) \(quotedForMessage(word)): expected one of \(known.joined(separator: ", "))"
-          + didYouMean(word, among: known))
+        "\(option) \(quotedForMessage(value)): expected one of \(choices.joined(separator: ", "))"
+          + didYouMean(value, among: choices))
     }
-    func requireConsistency(among known: [String]) throws {
-      guard let consistency, !known.contains(consistency) else { return }
-      throw refuse("--model \(model) --consistency", consistency, among: known)
+    func requireConsistency(among choices: [String]) throws {
+      guard let consistency, !choices.contains(consistency) else { return }
+      throw invalidChoice("--model \(model) --consistency", consistency, among: choices)
     }
     if let kind = Transactions.Kind(rawValue: model) {
       try requireConsistency(among: Self.levels)
@@ -51,7 +55,7 @@ enum HistoryQuestion {
       try requireConsistency(among: [Self.bankConsistency])
       self = .bank(try bank.checker())
     } else {
-      throw refuse("--model", model, among: Self.models.map(\.name))
+      throw invalidChoice("--model", model, among: Self.models.map(\.name))
     }
     guard bank.isEmpty || model == "bank" else {
       throw ExitStatus.usage.error("--total, --accounts and --negative-balances need --model bank")
@@ -62,10 +66,13 @@ enum HistoryQuestion {
     }
   }
 
-  /// The one invariant that `bank` checks. It's weaker than any isolation level that guarantees it.
+  /// The name of the invariant that `bank` checks. It's weaker than any isolation level that guarantees it.
   private static let bankConsistency = "constant-total"
 
-  var isTransactional: Bool { if case .transactions = self { true } else { false } }
+  var isTransactional: Bool {
+    if case .transactions = self { true } else { false }
+  }
+
   var model: String {
     switch self {
     case .object(let name, _): name.rawValue
@@ -75,6 +82,7 @@ enum HistoryQuestion {
     case .bank: "bank"
     }
   }
+
   var consistency: String {
     switch self {
     case .object: "linearizable"
@@ -95,17 +103,17 @@ enum HistoryQuestion {
     }
   }
 
-  /// Runs the check that this question asks for. Keys are searched side by side on all cores.
+  /// Checks a history against this specification. The linearizability search checks keys in parallel.
   ///
   /// - Parameters:
-  ///   - initial: the value of each key before the first write; nil for the usual one of the model.
-  ///   - explaining: false if only the verdict matters, which can be much faster.
-  /// - Throws: a `Diagnostic` with the line of the first operation that the model does not support.
+  ///   - initial: Each key's value before the first write, or nil for the model's default.
+  ///   - explaining: Pass false if only the verdict matters, which can be much faster.
+  /// - Throws: A `Diagnostic` with the line of the first operation that the model doesn't support.
   func report(
     on history: History, initial: Value?, explaining: Bool = true, within bounds: Bounds
   ) throws(Diagnostic) -> Report {
     let initial: Value = initial ?? .none
-    func problem(_ line: Int?, _ message: String) -> Diagnostic {
+    func diagnostic(_ line: Int?, _ message: String) -> Diagnostic {
       Diagnostic(line: line ?? 1, column: 1, message)
     }
     switch self {
@@ -114,26 +122,33 @@ enum HistoryQuestion {
         return try Linearizability.check(
           history, model: name, partitioned: !whole, explaining: explaining, within: bounds,
           initial: { _ in initial }, runParts: onAllCores)
-      } catch { throw problem(error.call.line, error.description) }
+      } catch { throw diagnostic(error.call.line, error.description) }
     case .setFull(let checker):
-      do { return try checker.check(history, within: bounds) } catch {
-        throw problem(error.call.line, error.description)
+      do {
+        return try checker.check(history, within: bounds)
+      } catch {
+        throw diagnostic(error.call.line, error.description)
       }
     case .bank(let checker):
-      do { return try checker.check(history) } catch { throw problem(error.call.line, error.description) }
+      do {
+        return try checker.check(history)
+      } catch { throw diagnostic(error.call.line, error.description) }
     case .registers(let consistency):
-      do { return try consistency.check(history, initial: { _ in initial }, within: bounds) } catch {
+      do {
+        return try consistency.check(history, initial: { _ in initial }, within: bounds)
+      } catch {
         switch error {
-        case .notARegister(_, let call): throw problem(history.calls[call].line, error.description)
+        case .notARegister(_, let call): throw diagnostic(history.calls[call].line, error.description)
         }
       }
     case .transactions(let kind, let level):
       do {
         return try Transactions.check(history, as: kind, proscribing: level, initial: initial, within: bounds)
       } catch {
-        var bare = error
-        bare.line = nil
-        throw problem(error.line, bare.description)
+        // The diagnostic already shows the line, so leave it out of the message.
+        var errorWithoutLine = error
+        errorWithoutLine.line = nil
+        throw diagnostic(error.line, errorWithoutLine.description)
       }
     }
   }

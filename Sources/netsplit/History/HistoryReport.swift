@@ -1,57 +1,78 @@
 import Checkers
 import Console
 
-/// The result for one history, for people and for programs.
+/// The result of checking one history, printed as text or as JSON. The property names are the JSON keys.
 struct HistoryReport: Encodable {
+  /// An operation that a finding refers to.
   struct Operation: Encodable {
     let index: Int
     let process: String
+    /// The operation as text, such as `write x 2`.
     let words: String
     let line: Int?
-    /// The state of the model after the operation, if the operation is in an order.
+    /// The model's state after this operation. It's only set for the steps of a linearization.
     var state: String?
 
-    init(_ call: Int, _ history: History, state: String? = nil) {
-      index = call
-      process = history.processes[history.calls[call].process]
-      words = history.calls[call].words
-      line = history.calls[call].line
+    init(_ index: Int, _ history: History, state: String? = nil) {
+      let call = history.calls[index]
+      self.index = index
+      process = history.processes[call.process]
+      words = call.words
+      line = call.line
       self.state = state
     }
-    /// The place of the operation: `line 12`, or its number if it comes from no file.
+
+    /// Where to find the operation: `line 12`, or `operation 3` if it didn't come from a file.
     var place: String { line.map { "line \($0)" } ?? "operation \(index)" }
     var text: String { shortened(words, to: 60) + " by \(process)" }
   }
-  struct StuckLinearization: Encodable { let order: [Operation], stuck: Operation }
-  struct Edge: Encodable { let from: Operation, to: Operation, kind: String, reason: String }
+
+  /// The longest valid order of operations, and the operation that can't follow it.
+  struct StuckLinearization: Encodable {
+    let order: [Operation]
+    let stuck: Operation
+  }
+
+  /// A dependency between two operations in a cycle.
+  struct Edge: Encodable {
+    let from: Operation
+    let to: Operation
+    let kind: String
+    let reason: String
+  }
+
+  /// An anomaly, with the operations that demonstrate it.
   struct Finding: Encodable {
     let name: String
     let key: JSONValue?
     let sentence: String
+    /// Whether the consistency model permits this anomaly.
     let isAllowed: Bool
     let calls: [Operation]
     let linearization: StuckLinearization?
     let cycle: [Edge]
   }
+
   let file: String
   let model: String
   let consistency: String
   let verdict: String
   let steps: Int
+  /// Why the verdict is unknown, if it is.
   let obstacle: String?
   let assumption: String?
   let notes: [String]
   let findings: [Finding]
-  /// The counts of `set-full` and `bank` by name; nil for other models.
+  /// The statistics that `set-full` and `bank` report, by name. It's nil for other models.
   let counts: [String: Int]?
   /// The same counts as one line, in the checker's order.
   private let summary: String?
 
-  init(file: String, _ check: HistoryCheck, _ question: HistoryQuestion) {
+  init(file: String, _ check: HistoryCheck, _ specification: HistoryQuestion) {
     let report = check.report
     self.file = file
-    model = question.model
-    consistency = question.consistency
+    model = specification.model
+    consistency = specification.consistency
     verdict = report.verdict.rawValue
     steps = report.steps
     obstacle = report.obstacle
@@ -63,19 +84,25 @@ struct HistoryReport: Encodable {
     summary = pairs.isEmpty ? nil : pairs.map { "\($0): \($1)" }.joined(separator: ", ")
   }
 
-  /// The maximum number of findings, and of steps of an order, that people see.
+  /// The maximum number of findings in the text output. The JSON output has all of them.
   private static let mostFindings = 10
+  /// The maximum number of operations that the text output lists for each finding.
   private static let mostSteps = 8
 
-  /// A line with the verdict, then the notes and the findings.
+  /// The text output: the verdict, followed by the notes and the findings.
   var lines: [String] {
-    let steps = steps > 0 ? " (\(steps) steps)" : ""
-    let shown = findings.prefix(Self.mostFindings).flatMap { $0.lines(mostSteps: Self.mostSteps) }
-    let rest = findings.count - Self.mostFindings
-    let reason = (assumption.map { " \($0)" } ?? "") + (obstacle.map { ": \($0)" } ?? "")
-    let head = ["\(file): \(verdict)\(reason)\(steps)"] + (summary.map { ["  \($0)"] } ?? [])
-    return head + notes.map { "  note: \($0)" } + shown
-      + (rest > 0 ? ["  and \(rest) more; --json prints all"] : [])
+    var headline = "\(file): \(verdict)"
+    if let assumption { headline += " \(assumption)" }
+    if let obstacle { headline += ": \(obstacle)" }
+    if steps > 0 { headline += " (\(steps) steps)" }
+
+    var lines = [headline]
+    if let summary { lines.append("  \(summary)") }
+    lines += notes.map { "  note: \($0)" }
+    lines += findings.prefix(Self.mostFindings).flatMap { $0.lines(mostSteps: Self.mostSteps) }
+    let omittedCount = findings.count - Self.mostFindings
+    if omittedCount > 0 { lines.append("  and \(omittedCount) more; --json prints all") }
+    return lines
   }
 }
 
@@ -98,21 +125,21 @@ extension HistoryReport.Finding {
     }
   }
 
-  func lines(mostSteps: Int) -> [String] {
+  func lines(mostSteps limit: Int) -> [String] {
     var lines = ["  \(name)\(isAllowed ? " (allowed)" : ""): \(sentence)"]
     if let linearization, !linearization.order.isEmpty {
-      let last = linearization.order.suffix(mostSteps)
+      let lastSteps = linearization.order.suffix(limit)
       lines.append(
-        "    the longest valid order" + (last.count < linearization.order.count ? " ends" : ""))
-      let width = (last.map(\.text.count).max() ?? 0) + 2
-      for step in last {
+        "    the longest valid order" + (lastSteps.count < linearization.order.count ? " ends" : ""))
+      let width = (lastSteps.map(\.text.count).max() ?? 0) + 2
+      for step in lastSteps {
         let state = shortened(step.state ?? "", to: 40)
         lines.append("      \(step.place.padded(to: 11))\(step.text.padded(to: width))then \(state)")
       }
       lines.append("    can't be followed by")
       lines.append("      \(linearization.stuck.place.padded(to: 11))\(linearization.stuck.text)")
     } else {
-      for call in calls.prefix(mostSteps) { lines.append("      \(call.place.padded(to: 11))\(call.text)") }
+      for call in calls.prefix(limit) { lines.append("      \(call.place.padded(to: 11))\(call.text)") }
     }
     for edge in cycle {
       lines.append("    \(edge.from.place) before \(edge.to.place) (\(edge.kind)): \(edge.reason)")
@@ -121,7 +148,7 @@ extension HistoryReport.Finding {
   }
 }
 
-/// The text, cut off if it is longer than `width`.
+/// Truncates `text` to `width` characters, ending it with "..." if anything was removed.
 private func shortened(_ text: String, to width: Int) -> String {
   text.count > width ? text.prefix(width - 3) + "..." : text
 }

@@ -3,56 +3,57 @@ import App
 import Console
 import Views
 
-/// Runs a lesson or a review on standard input and output, line by line.
+/// Runs a lesson or a review in plain mode, line by line on standard input and output.
 struct Conversation {
   private var lesson: any PlainDialogue
-  /// Whether a user types the lines. The terminal then shows them already.
+  /// Whether the input comes from a terminal, which echoes each line for us.
   private let isTyped = FileDescriptor.standardInput.isTerminal
-  /// Why there is no screen, if the user should be told.
+  /// Why we fell back to plain mode, if that's worth telling the user.
   private let reason: String?
 
   init(_ app: App, reason: String? = nil) {
     lesson = PlainLesson(app, width: Self.width)
     self.reason = reason
   }
+
   init(reviewOf app: App) {
     lesson = PlainReview(app, width: Self.width)
     reason = nil
   }
 
-  /// Reads and answers lines until the learner leaves, the input ends, or a signal arrives. The progress is
-  /// kept in all three cases.
+  /// Responds to input until the learner quits, the input ends, or a signal arrives. Progress is saved in
+  /// all three cases.
   ///
-  /// - Throws: An exit code if something can't be written.
+  /// - Throws: An exit code if something couldn't be saved.
   func run() throws {
-    var lesson = self.lesson
-    let stop = StopSignal()
+    var dialogue = self.lesson
+    let stopSignal = StopSignal()
     var input = InputLines()
-    tell(lesson.begin(reason.map { "(No screen: \($0).)" }))
-    var ending = "\n"
-    while !lesson.isOver, stop.received == nil {
+    tell(dialogue.begin(reason.map { "(No screen: \($0).)" }))
+    var isAtPrompt = true
+    while !dialogue.isOver, stopSignal.received == nil {
       say("\n> ", ending: "")
       guard let line = input.next() else { break }
-      if !isTyped { say(lesson.echo(line)) }
-      tell(lesson.take(line))
-      if lesson.isOver { ending = "" }
+      if !isTyped { say(dialogue.echo(line)) }
+      tell(dialogue.take(line))
+      isAtPrompt = !dialogue.isOver
     }
-    // The rest of a pasted text must not become a command of the shell.
+    // Discard any unread pasted text, or the shell would run it.
     if isTyped { FileDescriptor.standardInput.discardPendingInput() }
-    say(ending, ending: "")
-    let loss = lesson.close()
-    tell(lesson.farewell)
-    let failure = loss.map { ExitStatus.cannotOpen.error($0) }
-    // Ctrl-C at the keyboard only leaves the lesson, as it does on the screen.
-    if let signal = stop.received, !(isTyped && signal == .interrupt) { stop.passOn() }
-    if let failure { throw failure }
+    if isAtPrompt { say() }
+    let saveProblem = dialogue.close()
+    tell(dialogue.farewell)
+    let saveError = saveProblem.map { ExitStatus.cannotOpen.error($0) }
+    // At a terminal, Ctrl-C is a normal way to quit, as it is in full-screen mode.
+    if let signal = stopSignal.received, !(isTyped && signal == .interrupt) { stopSignal.passOn() }
+    if let saveError { throw saveError }
   }
 
   private func tell(_ lines: [String]) {
     if !lines.isEmpty { say(printable(lines.joined(separator: "\n"))) }
   }
 
-  /// The width of the terminal, but never more than is comfortable to read.
+  /// The terminal's width, capped at a comfortable line length.
   private static var width: Int {
     min(PlainText.comfortableWidth, FileDescriptor.standardOutput.terminalWidth ?? .max)
   }

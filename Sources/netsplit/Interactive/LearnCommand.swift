@@ -8,7 +8,7 @@ import Lessons
 import Systems
 import TUI
 
-/// The options of all subcommands that open a screen.
+/// The options that all full-screen subcommands share, and the code that starts the app with them.
 struct ScreenOptions: ParsableArguments {
   @Option(help: "braille, plain or ascii; detected from the locale and terminal by default.")
   var glyphs: String?
@@ -25,51 +25,54 @@ struct ScreenOptions: ParsableArguments {
     }
   }
 
-  /// Opens the screen, runs the program that `open` has prepared, and restores the terminal.
+  /// Opens the terminal, runs the app until the user quits, and restores the terminal.
   ///
-  /// - Parameter narrate: runs the program without a screen when none can be opened, and gets the reason. If
-  ///   it is nil, the subcommand fails instead.
+  /// - Parameters:
+  ///   - prepare: Sets up the app, for example by opening a lesson.
+  ///   - fallback: Runs the app in plain mode if the terminal can't be used, and receives the reason. If it's
+  ///     nil, the subcommand fails instead.
   func run(
-    _ open: (inout App) throws -> Void, orElse narrate: ((App, OpenFailure) throws -> Void)? = nil
+    _ prepare: (inout App) throws -> Void, orElse fallback: ((App, OpenFailure) throws -> Void)? = nil
   ) throws {
     CurrentProcess.limitHeapGrowth()
     let environment = ProcessInfo.processInfo.environment
     let files = PersonalFiles(environment: environment)
     var app = try program(files, environment)
-    // This comes first, so that its errors appear before the screen opens.
-    try open(&app)
+    // Do this before opening the terminal, so that any errors are printed on the normal screen.
+    try prepare(&app)
     var terminal: CursesTerminal
     do {
       terminal = try CursesTerminal(
         log: files.log, environment: environment,
         overrides: Capabilities.Overrides(glyphs: app.settings.glyphs))
     } catch {
-      if let narrate, error != .outOfResources { return try narrate(app, error) }
-      throw ExitStatus.noTerminal.error(error.description)
+      guard let fallback, error != .outOfResources else {
+        throw ExitStatus.noTerminal.error(error.description)
+      }
+      try fallback(app, error)
+      return
     }
-    // Options and configuration are in the settings already, and take precedence over this.
+    // This is only the default theme. One from `--theme` or the config file takes precedence.
     let background = Background(answer: terminal.background, environment: environment)
     app.setTerminalTheme(Theme(terminal.capabilities, isLight: background == .light))
-    let frame: Duration = environment["SSH_CONNECTION"] == nil ? .milliseconds(33) : .milliseconds(100)
-    let signal = EventLoop.run(&app, on: &terminal, frameInterval: frame)
+    let isRemote = environment["SSH_CONNECTION"] != nil
+    let frameInterval: Duration = isRemote ? .milliseconds(100) : .milliseconds(33)
+    let signal = EventLoop.run(&app, on: &terminal, frameInterval: frameInterval)
     let notice = terminal.notice
     terminal.close()
-    let failure = app.finish().map { ExitStatus.cannotOpen.error($0) }
+    let saveError = app.finish().map { ExitStatus.cannotOpen.error($0) }
     if let signal { CurrentProcess.exit(by: Signal(rawValue: signal)) }
-    if let failure { throw failure }
+    if let saveError { throw saveError }
     if let notice { warn("netsplit: \(notice)") }
   }
-}
 
-extension ScreenOptions {
-  /// The program before anything is opened. Its look is a guess from the environment, because no
-  /// terminal is open yet.
+  /// Creates the app. The terminal isn't open yet, so the theme is guessed from the environment.
   func program(_ files: PersonalFiles, _ environment: [String: String]) throws -> App {
     try requireFolder(ofLessons: lessons)
     var (settings, problems) = files.readSettings()
     if let level = glyphs.flatMap(GlyphLevel.init(rawValue:)) { settings.apply(.glyphs(level)) }
     if let theme = theme.flatMap(Palette.Name.init(rawValue:)) { settings.apply(.theme(theme)) }
-    let guess = Capabilities(
+    let capabilities = Capabilities(
       environment: environment, terminalColours: 256,
       overrides: Capabilities.Overrides(glyphs: settings.glyphs))
     let background = Background(answer: nil, environment: environment)
@@ -78,19 +81,21 @@ extension ScreenOptions {
       shelf: LessonShelf(
         .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
         languages: language.languages(settings)),
-      theme: Theme(guess, isLight: background == .light), settings: settings, problem: problems.first)
+      theme: Theme(capabilities, isLight: background == .light), settings: settings, problem: problems.first)
   }
 }
 
-/// Opens the course. It is the default when no subcommand is given.
+/// `netsplit course`, which opens the course menu. It's the default subcommand.
 struct CourseCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "course", abstract: "Open the course: lessons, systems, recordings (the default).")
+
   @OptionGroup var screen: ScreenOptions
 
   func run() throws { try screen.run { _ in } }
 }
 
+/// `netsplit learn`, which opens a lesson on screen or in plain mode.
 struct LearnCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "learn", abstract: "Open a lesson.",
@@ -99,6 +104,7 @@ struct LearnCommand: ParsableCommand {
       + "confidence. With --plain, or without a capable terminal (TERM=dumb, a pipe), the lesson is "
       + "printed line by line and reads commands such as `answer 2` or `answer 2 sure 3` from standard "
       + "input. Type help to list them. `netsplit recap LESSON` prints just the recap.")
+
   @Argument(help: "The lesson's id, as listed by `netsplit lessons`.") var lesson: String
   @Option(help: "The step to open: its number on screen, or its id.") var step: String?
   @Flag(help: "Use plain text, line by line, for screen readers, serial lines and scripts.")
@@ -114,7 +120,8 @@ struct LearnCommand: ParsableCommand {
       let environment = ProcessInfo.processInfo.environment
       var app = try screen.program(PersonalFiles(environment: environment), environment)
       try open(&app)
-      return try Conversation(app).run()
+      try Conversation(app).run()
+      return
     }
     try screen.run(open) { app, failure in
       let reason = failure == .notATerminal ? nil : failure.description
@@ -128,22 +135,22 @@ struct LearnCommand: ParsableCommand {
       sayIfUntranslated()
     } catch let error as LessonFileError {
       if case .unknownStep = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
-      // The lesson may be in a file whose header cannot be read.
-      let broken = isUnknown(error) ? unreadable : []
-      for line in broken + error.lines { warn(line) }
-      let isUsage = isUnknown(error) && broken.isEmpty
-      throw ExitCode((error.isUnopened ? ExitStatus.cannotOpen : isUsage ? .usage : .badInput).rawValue)
+      guard case .unknown = error else { throw ExitCode(error.report().rawValue) }
+      // The lesson may exist, but in a file whose header can't be parsed.
+      let problems = unreadable
+      for line in problems + error.lines { warn(line) }
+      let status: ExitStatus = problems.isEmpty ? .usage : .badInput
+      throw ExitCode(status.rawValue)
     }
   }
-}
 
-extension LearnCommand {
+  /// The error messages for the lessons that failed to load.
   private var unreadable: [String] {
     LessonShelf(.current(folder: screen.lessons), systems: .netsplit, panels: PanelInfo.lessonNames).entries
       .compactMap(\.problem)
   }
 
-  /// Warns when the user asks for a language that the lesson does not have.
+  /// Warns if the lesson isn't available in the language that `--lang` requests.
   private func sayIfUntranslated() {
     guard let lang = screen.language.lang, let languages = Languages(lang) else { return }
     let shelf = LessonShelf(
@@ -152,11 +159,8 @@ extension LearnCommand {
     guard let entry = shelf.entries.first(where: { $0.header?.id == lesson }),
       let header = entry.header, entry.translation == nil, !lang.hasPrefix(header.lang)
     else { return }
-    let others =
-      entry.translations.isEmpty
-      ? "" : " (available: " + entry.translations.map(\.lang).joined(separator: ", ") + ")"
-    warn("netsplit: \(lesson) is not translated to \(lang); showing it in \(header.lang)\(others)")
+    let translations = entry.translations.map(\.lang)
+    let hint = translations.isEmpty ? "" : " (available: \(translations.joined(separator: ", ")))"
+    warn("netsplit: \(lesson) is not translated to \(lang); showing it in \(header.lang)\(hint)")
   }
 }
-
-private func isUnknown(_ error: LessonFileError) -> Bool { if case .unknown = error { true } else { false } }

@@ -4,14 +4,17 @@ import Console
 import Engine
 import Sessions
 
+/// `netsplit play`, which opens a system for free play, optionally with a script or a fault plan.
 struct PlayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "play", abstract: "Open a system for free play.",
     discussion:
       "With a script or a fault plan, it opens that run at the start, with timeline markers at any "
       + "violations. `netsplit chaos` prints these commands for you.")
+
   @Argument(help: "The system's name, as listed by `netsplit systems`.") var system: String
   @Option(help: "The random seed.") var seed: UInt64 = 1
+
   @Option(
     name: .customLong("set"), parsing: .singleValue, help: "An initial setting: name=value.")
   var settings: [String] = []
@@ -29,9 +32,11 @@ struct PlayCommand: ParsableCommand {
       throw ExitStatus.usage.error("--faults and --script can't be combined")
     }
     let schema = entry.schema
-    let set = try settings.map { try readSetting($0, CommandText(roster: schema.roster(), schema: schema)) }
-    let text = CommandText(roster: schema.roster(with: set), schema: schema)
-    var script = try script.map { try readScript($0, text) } ?? Script()
+    let settingCommands = try settings.map {
+      try readSetting($0, CommandText(roster: schema.roster(), schema: schema))
+    }
+    let commandText = CommandText(roster: schema.roster(with: settingCommands), schema: schema)
+    var script = try script.map { try readScript($0, commandText) } ?? Script()
     if let until {
       script.until = try readEnd(until)
       guard script.until?.events == nil else {
@@ -39,14 +44,14 @@ struct PlayCommand: ParsableCommand {
       }
     }
     if let faults {
-      let (chaos, plan) = try readPlan(faults, entry, until: until, kinds: kinds, set)
+      let (chaos, plan) = try readPlan(faults, entry, until: until, kinds: kinds, settingCommands)
       script = Script(commands: chaos.play(plan, seed: seed).commands, until: Position(chaos.end))
     } else if kinds != nil {
       throw ExitStatus.usage.error("--kinds requires --faults")
     }
     let scenario = Scenario(
-      system: entry, version: description.version, seed: seed, roster: text.roster,
-      script: set.map { Timed(.start, $0) } + script.commands)
+      system: entry, version: description.version, seed: seed, roster: commandText.roster,
+      script: settingCommands.map { Timed(.start, $0) } + script.commands)
     let end = script.until?.instant ?? script.commands.last?.position.instant
     try screen.run { $0.open(scenario, named: system, playedTo: end) }
   }

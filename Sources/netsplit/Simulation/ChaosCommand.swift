@@ -5,6 +5,7 @@ import Console
 import Engine
 import Sessions
 
+/// `netsplit chaos`, which runs a system under random faults and reports the seeds that break a guarantee.
 struct ChaosCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "chaos", abstract: "Run a system under random faults, one fault plan per seed.",
@@ -17,10 +18,13 @@ struct ChaosCommand: ParsableCommand {
       Kinds of fault:
       \(FaultKind.allCases.map { "  \($0.rawValue.padded(to: 11))\($0.sentence)" }.joined(separator: "\n"))
       """)
+
+  /// Which failing seeds to minimize.
   enum Shrink: String, ExpressibleByArgument, CaseIterable { case first, all, none }
 
   @Argument(help: "The system's name, as listed by `netsplit systems`.") var system: String?
   @Option(help: "The seeds: 0...999, '0..<1000' (quoted), or just one.") var seeds = "0...999"
+
   @Option(
     help: """
       The shard to run: 2/8, auto in a Slurm array, or auto/8 in a Kubernetes indexed Job with 8 pods.
@@ -28,6 +32,7 @@ struct ChaosCommand: ParsableCommand {
   var shard = "1/1"
   @Option(help: "How long each run lasts. Default: 60s, or longer if the settings require it.")
   var until: String?
+
   @Option(
     name: .customLong("set"), parsing: .singleValue, help: "An initial setting: name=value.")
   var settings: [String] = []
@@ -60,24 +65,29 @@ struct ChaosCommand: ParsableCommand {
   func run() throws {
     if !join.isEmpty {
       guard system == nil else { throw ExitStatus.usage.error("--join takes files, not a system") }
-      return try joinFiles()
+      try joinFiles()
+      return
     }
     guard let system else {
       throw ExitStatus.usage.error("name a system (netsplit systems lists them), or files with --join")
     }
     let entry = try find(system: system)
     let schema = entry.schema
-    let chosen = try kinds.map { try readKinds($0) }
+    let faultKinds = try kinds.map { try readKinds($0) }
     let end = try until.map(readPlanEnd)
-    let text = CommandText(roster: schema.roster(), schema: schema)
+    let commandText = CommandText(roster: schema.roster(), schema: schema)
     let chaos = Chaos(
-      entry, until: end, settings: try settings.map { try readSetting($0, text) }, kinds: chosen,
+      entry, until: end, settings: try settings.map { try readSetting($0, commandText) }, kinds: faultKinds,
       demandsOrder: linearizable)
     let (range, shard) = try parseSeeds()
+    // Generate one plan up front, so that a run that's too short fails before we print anything.
     do {
       _ = try chaos.plan(0)
     } catch { throw ExitStatus.usage.error("--until \(chaos.length): \(error)") }
-    if digests { return try printDigests(chaos, of: range, shard) }
+    if digests {
+      try printDigests(chaos, of: range, shard)
+      return
+    }
     if schema.guarantees.sentences.isEmpty, !linearizable {
       warn("netsplit: \(system) makes no guarantees, so there's nothing to violate")
     }
@@ -94,25 +104,32 @@ struct ChaosCommand: ParsableCommand {
     } catch { throw ExitStatus.usage.error("\(error)") }
   }
 
-  /// A description of all runs without their seeds. It is equal for all shards.
+  /// Describes the configuration, without the seeds. All shards of a job have the same description.
   private func job(_ chaos: Chaos) -> String {
     let description = chaos.entry.schema.description
-    return
-      (["system \(description.name) version \(description.version)", "until \(chaos.length)"]
-      + settings.map { "set \($0)" }
-      + (kinds.map { ["kinds \($0)"] } ?? []) + (linearizable ? ["linearizable"] : [])).joined(
-        separator: ", ")
+    var parts = ["system \(description.name) version \(description.version)", "until \(chaos.length)"]
+    parts += settings.map { "set \($0)" }
+    if let kinds { parts.append("kinds \(kinds)") }
+    if linearizable { parts.append("linearizable") }
+    return parts.joined(separator: ", ")
   }
 
-  /// The command that repeats the run of a seed, and the one that shows it on the screen. `faults` has the
-  /// options that say what happens in it, and `demands` those that say what it has to keep.
-  private func commands(_ seed: UInt64, _ faults: String, _ demands: [String] = []) -> (
-    run: String, play: String
-  ) {
-    let options = (["--seed \(seed)", faults] + settings.map { "--set \(shellWord($0))" }).joined(
-      separator: " ")
-    let demands = (demands + (linearizable ? ["--linearizable"] : [])).map { " \($0)" }.joined()
-    return ("netsplit run \(system ?? "") \(options)\(demands)", "netsplit play \(system ?? "") \(options)")
+  /// Returns the shell commands that reproduce a seed's run: one headless, and one on screen.
+  ///
+  /// - Parameters:
+  ///   - faultOptions: The options that select the faults, such as `--faults 3` or `--script FILE`.
+  ///   - checkOptions: Options that turn on additional checks. Only `netsplit run` accepts these.
+  private func commands(
+    _ seed: UInt64, _ faultOptions: String, _ checkOptions: [String] = []
+  ) -> (run: String, play: String) {
+    let arguments =
+      [system ?? "", "--seed \(seed)", faultOptions] + settings.map { "--set \(shellWord($0))" }
+    var runArguments = arguments + checkOptions
+    if linearizable { runArguments.append("--linearizable") }
+    return (
+      run: "netsplit run " + runArguments.joined(separator: " "),
+      play: "netsplit play " + arguments.joined(separator: " ")
+    )
   }
 
   private func printDigests(_ chaos: Chaos, of range: Range<UInt64>, _ shard: Shard) throws {
@@ -125,44 +142,46 @@ struct ChaosCommand: ParsableCommand {
     }
   }
 
+  /// Checks this shard's seeds and prints each violation in seed order. A signal stops it early.
   private func run(_ chaos: Chaos, on range: Range<UInt64>, _ shard: Shard) throws {
     let signal = StopSignal()
     let total = shard.share(of: UInt64(range.count))
     var progress = ProgressLine(name: chaos.entry.schema.description.name, total: total)
     say(ChaosLine.head(job: job(chaos), seeds: range, shard: shard).text)
-    var count: UInt64 = 0
-    var violated = 0
-    var shrunk: [String] = []
+    var completedCount: UInt64 = 0
+    var violationCount = 0
+    var shrunkGuarantees: [String] = []
     let results = ParallelResults(count: total, jobs: jobs) { index in
       let seed = shard.seed(index, of: range)
       return (seed, try Self.failure(of: seed, chaos, within: .verdict { signal.received == nil }))
     }
-    while signal.received == nil, let (seed, found) = try results.next() {
-      // A run that was cut short has kept no promise and broken none.
-      if found == nil, signal.received != nil { break }
-      if let failure = found {
-        violated += 1
+    while signal.received == nil, let (seed, failure) = try results.next() {
+      // An interrupted check proves nothing, so don't count this seed as a pass.
+      if failure == nil, signal.received != nil { break }
+      if let failure {
+        violationCount += 1
         progress.clear()
-        let plan = "--faults \(seed)" + (kinds.map { " --kinds \($0)" } ?? "") + " --until \(chaos.length)"
-        let commands = commands(seed, plan)
+        let kindsOption = kinds.map { " --kinds \($0)" } ?? ""
+        let commands = commands(seed, "--faults \(seed)\(kindsOption) --until \(chaos.length)")
         say(ChaosLine.violated(seed, sentence: failure.violation.sentence).text)
         say(ChaosLine.reproduce(commands.run).text)
         say(ChaosLine.show(commands.play).text)
-        let isFirst = !shrunk.contains(failure.violation.promise)
-        if shrink == .all || shrink == .first && isFirst {
-          shrunk.append(failure.violation.promise)
+        let isFirstViolation = !shrunkGuarantees.contains(failure.violation.promise)
+        if shrink == .all || (shrink == .first && isFirstViolation) {
+          shrunkGuarantees.append(failure.violation.promise)
           show(Shrinking(failure, of: chaos) { signal.received == nil })
         }
       }
-      count += 1
-      progress.show(count, violated)
+      completedCount += 1
+      progress.show(completedCount, violationCount)
     }
     progress.clear()
-    say(ChaosLine.done(count, of: total, violated: violated).text)
-    if violated > 0 { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+    say(ChaosLine.done(completedCount, of: total, violated: violationCount).text)
+    if violationCount > 0 { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     signal.passOn()
   }
 
+  /// Runs one seed and returns its failure, or nil if every guarantee held.
   private static func failure(
     of seed: UInt64, _ chaos: Chaos, within bounds: Bounds
   ) throws -> Chaos.FailingSeed? {
@@ -178,15 +197,18 @@ struct ChaosCommand: ParsableCommand {
     }
   }
 
-  /// Prints commands for a shell: they write the shrunk script into a file, repeat the run, and show it.
+  /// Prints shell commands that write the minimized script to a file, rerun it, and play it on screen.
   private func show(_ shrinking: Shrinking?) {
-    guard let shrinking else { return say("no script reproduces it, which is a bug in netsplit") }
+    guard let shrinking else {
+      say("no script reproduces it, which is a bug in netsplit")
+      return
+    }
     let script = shrinking.script
     let description = shrinking.chaos.entry.schema.description
-    let count = "\(script.commands.count) of \(shrinking.firstCount) commands"
+    let size = "\(script.commands.count) of \(shrinking.firstCount) commands"
     let file = "\(description.name)-\(shrinking.seed).script"
     let remark = script.commands.isEmpty ? ", so it fails without any faults" : ""
-    say("shrunk to \(count) in \(shrinking.runs) runs\(remark):")
+    say("shrunk to \(size) in \(shrinking.runs) runs\(remark):")
     say("cat >\(file) <<'END'")
     for line in ScriptText.print(script, text: CommandText(roster: shrinking.chaos.roster)) { say(line) }
     say("END")
@@ -196,32 +218,34 @@ struct ChaosCommand: ParsableCommand {
     say(commands.play)
   }
 
+  /// Combines the output of several shards, and warns about seeds that are missing or were run twice.
   private func joinFiles() throws {
-    var sum = ChaosSum()
+    var combined = ChaosSum()
     for path in join {
       let file = try open(path, mayBeCut: true)
       do {
-        try sum.add(file.lines)
+        try combined.add(file.lines)
       } catch { throw ExitStatus.badInput.error(at: located(path, error)) }
     }
-    for violated in sum.sortedViolations {
-      say(ChaosLine.violated(violated.seed, sentence: violated.sentence).text)
-      if let command = violated.reproduce { say(ChaosLine.reproduce(command).text) }
-      if let command = violated.show { say(ChaosLine.show(command).text) }
+    for violation in combined.sortedViolations {
+      say(ChaosLine.violated(violation.seed, sentence: violation.sentence).text)
+      if let command = violation.reproduce { say(ChaosLine.reproduce(command).text) }
+      if let command = violation.show { say(ChaosLine.show(command).text) }
     }
-    let coverage = sum.coverage
+    let coverage = combined.coverage
     if !coverage.twice.isEmpty { warn("netsplit: counted twice: seeds \(listed(coverage.twice))") }
     if !coverage.missing.isEmpty { warn("netsplit: missing: seeds \(listed(coverage.missing))") }
-    say("chaos: \(sum.job ?? "")")
-    say(ChaosLine.done(coverage.run, of: coverage.of, violated: sum.violated.count).text)
-    if !sum.violated.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+    say("chaos: \(combined.job ?? "")")
+    say(ChaosLine.done(coverage.run, of: coverage.of, violated: combined.violated.count).text)
+    if !combined.violated.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     if !coverage.missing.isEmpty { throw ExitCode(ExitStatus.unknown.rawValue) }
   }
 
+  /// Formats up to ten ranges of seeds, such as `1, 3, 5...9`.
   private func listed(_ ranges: [Range<UInt64>]) -> String {
-    let words = ranges.prefix(10).map {
+    let parts = ranges.prefix(10).map {
       $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound)...\($0.upperBound - 1)"
     }
-    return words.joined(separator: ", ") + (ranges.count > 10 ? " and more" : "")
+    return parts.joined(separator: ", ") + (ranges.count > 10 ? " and more" : "")
   }
 }

@@ -3,16 +3,21 @@ import Console
 import Engine
 import Systems
 
+/// `netsplit inspect`, which prints a system's schema.
 struct InspectCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "inspect",
     abstract: "Describe a system: its settings, requests, messages, guarantees and tables.")
+
   @Argument(help: "The system's name, as listed by `netsplit systems`.") var system: String
   @Flag(help: "Print JSON.") var json = false
 
   func run() throws {
     let schema = try find(system: system).schema
-    if json { return try printJSON(SchemaReport(schema)) }
+    if json {
+      try printJSON(SchemaReport(schema))
+      return
+    }
     let description = schema.description
     say("\(description.name) version \(description.version): \(description.title)")
     say(description.summary)
@@ -32,41 +37,40 @@ struct InspectCommand: ParsableCommand {
     say("\nMessages: " + kinds.joined(separator: " "))
     say("Timers: " + schema.timers.joined(separator: " "))
     if !schema.ownFaults.isEmpty { say("Extra faults: " + schema.ownFaults.joined(separator: ", ")) }
-    let promises = schema.guarantees
-    if promises.sentences.isEmpty { say("\nGuarantees: none") }
-    for (when, sentences) in [
-      ("at all times", promises.invariants + promises.historyGuarantees.map(\.promise)),
-      ("once all faults heal", promises.eventualInvariants + promises.progressProperties.map(\.promise)),
-    ] where !sentences.isEmpty {
-      say("\nGuarantees, \(when)")
-      for sentence in sentences { say("  \(sentence)") }
+    let guarantees = schema.guarantees
+    if guarantees.sentences.isEmpty { say("\nGuarantees: none") }
+    for (scope, statements) in [
+      ("at all times", guarantees.invariants + guarantees.historyGuarantees.map(\.promise)),
+      ("once all faults heal", guarantees.eventualInvariants + guarantees.progressProperties.map(\.promise)),
+    ] where !statements.isEmpty {
+      say("\nGuarantees, \(scope)")
+      for statement in statements { say("  \(statement)") }
     }
-    say("Tolerates: " + promises.survives.map(\.rawValue).joined(separator: " "))
+    say("Tolerates: " + guarantees.survives.map(\.rawValue).joined(separator: " "))
     list("Metrics", schema.globals.map { ("\($0.name): \($0.type.word)", $0.sentence) })
     list("Charts", schema.series.map { ("\($0.name) in \($0.chart)", $0.sentence) })
     for table in schema.tables {
       list(
         "Table \(table.name): \(table.sentence)",
-        table.fields.map {
-          (
-            "\($0.name): \($0.type.word)",
-            $0.sentence + ($0.needsGlobalView ? " (no node can know this)" : "")
-          )
+        table.fields.map { field in
+          let remark = field.needsGlobalView ? " (no node can know this)" : ""
+          return ("\(field.name): \(field.type.word)", field.sentence + remark)
         })
     }
   }
 
+  /// Prints a title and a two-column table, or nothing if there are no rows.
   private func list(_ title: String, _ rows: [(String, String)]) {
     guard !rows.isEmpty else { return }
     say("\n\(title)")
     let width = rows.map(\.0.count).max() ?? 0
-    for (name, sentence) in rows { say("  " + name.padded(to: width + 2) + sentence) }
+    for (name, summary) in rows { say("  " + name.padded(to: width + 2) + summary) }
   }
 }
 
-/// Finds a system of the catalog.
+/// Looks up a system in the catalog.
 ///
-/// - Throws: the error for wrong usage, which suggests the nearest name.
+/// - Throws: A usage error that suggests the closest name.
 func find(system name: String) throws -> SystemEntry {
   do {
     return try Catalog.netsplit.entry(named: name)
@@ -74,7 +78,7 @@ func find(system name: String) throws -> SystemEntry {
 }
 
 extension Schema {
-  /// The faults that exist only in systems that define them.
+  /// The syntax of the optional faults that this system supports.
   fileprivate var ownFaults: [String] {
     (hasDamage ? ["corrupt MESSAGE"] : []) + (hasTornWrite ? ["crash NODE torn"] : [])
   }
@@ -93,15 +97,26 @@ extension ValueType {
     case .node: "node"
     case .clock: "clock"
     case .any: "any value"
-    case .symbol(let words): words.isEmpty ? "none in this system" : words.joined(separator: " | ")
+    case .symbol(let symbols): symbols.isEmpty ? "none in this system" : symbols.joined(separator: " | ")
     case .list(let element): "list of \(element.word)"
     }
   }
 }
 
+/// The output of `netsplit inspect --json`. The property names are the JSON keys.
 private struct SchemaReport: Encodable {
-  struct Item: Encodable { let name: String, type: String, sentence: String }
-  struct Table: Encodable { let name: String, sentence: String, fields: [Item] }
+  struct Item: Encodable {
+    let name: String
+    let type: String
+    let sentence: String
+  }
+
+  struct Table: Encodable {
+    let name: String
+    let sentence: String
+    let fields: [Item]
+  }
+
   let name: String
   let version: Int
   let title: String

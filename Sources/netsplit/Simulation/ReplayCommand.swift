@@ -4,9 +4,11 @@ import Engine
 import Sessions
 import Systems
 
+/// `netsplit replay`, which plays back a recording on screen, or verifies its digest headless.
 struct ReplayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "replay", abstract: "Play back a recording, with the usual time controls.")
+
   @Argument(help: "A recording (*.netsplit).") var file: String
   @Flag(help: "Run it headless and print the results. The last line is the digest.")
   var headless = false
@@ -24,25 +26,28 @@ struct ReplayCommand: ParsableCommand {
 
   func run() throws {
     let recording = try read()
-    guard let last = recording.runs.last else {
+    guard let lastRun = recording.runs.last else {
       throw ExitStatus.badInput.error(
         at: located(file, Diagnostic(line: 1, column: 1, "the recording contains no run; play and save one")))
     }
-    if !headless, !json { return try screen.run { $0.replay(last, of: recording) } }
-    let world = Playback(playing: last).world
+    guard headless || json else {
+      try screen.run { $0.replay(lastRun, of: recording) }
+      return
+    }
+    let world = Playback(playing: lastRun).world
     let report = RunReport(world)
     if json { try printJSON(report) } else { report.print() }
-    if let stop = world.stopReason { throw ExitStatus.unknown.error(stop.sentence(in: world.roster)) }
-    if let digest = last.digest, !digest.matches(world) {
+    if let reason = world.stopReason { throw ExitStatus.unknown.error(reason.sentence(in: world.roster)) }
+    if let digest = lastRun.digest, !digest.matches(world) {
       throw ExitStatus.checkFailed.error(
         "\(shownPath(file)): out of sync: it was recorded with \(digest.text)")
     }
   }
 
   private func read() throws -> Recording {
-    let text = try open(file, mayBeCut: true)
+    let textFile = try open(file, mayBeCut: true)
     do {
-      let result = try RecordingText.read(text.text, systems: .netsplit)
+      let result = try RecordingText.read(textFile.text, systems: .netsplit)
       for warning in result.warnings { warn(located(file, warning)) }
       return result.recording
     } catch { throw ExitStatus.badInput.error(at: located(file, error)) }

@@ -5,12 +5,15 @@ import Console
 import Engine
 import Sessions
 
+/// `netsplit run`, which runs a system headless and prints a report.
 struct RunCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "run", abstract: "Run a system headless and print the results.",
     discussion: "The last line is digest=<16 hex digits>, the same for identical runs on any machine.")
+
   @Argument(help: "The system's name, as listed by `netsplit systems`.") var system: String
   @Option(help: "The random seed.") var seed: UInt64 = 1
+
   @Option(
     name: .customLong("set"), parsing: .singleValue, help: "An initial setting: name=value.")
   var settings: [String] = []
@@ -27,28 +30,33 @@ struct RunCommand: ParsableCommand {
   var history: String?
   @Flag(help: "Print JSON.") var json = false
 
+  /// When a run ends if neither `--until` nor its script says otherwise.
+  private static let defaultEnd = Instant(microseconds: 10_000_000)
+
   func run() throws {
     let entry = try find(system: system)
     let schema = entry.schema
-    let set = try settings.map { try readSetting($0, CommandText(roster: schema.roster(), schema: schema)) }
-    let text = CommandText(roster: schema.roster(with: set), schema: schema)
+    let settingCommands = try settings.map {
+      try readSetting($0, CommandText(roster: schema.roster(), schema: schema))
+    }
+    let commandText = CommandText(roster: schema.roster(with: settingCommands), schema: schema)
     let world: any World
-    var unreached: [Timed<Command>] = []
+    var unreachedCommands: [Timed<Command>] = []
     if let faults {
-      world = try play(plan: faults, entry, set)
+      world = try play(plan: faults, entry, settingCommands)
     } else {
-      let playback = try play(entry, text, set)
+      let playback = try play(entry, commandText, settingCommands)
       world = playback.world
-      unreached = playback.remainingScript
+      unreachedCommands = playback.remainingScript
     }
     if let trace { try write(Self.lines(ofTrace: world), "--trace", to: trace) }
     if let history { try write(Self.lines(ofHistory: world), "--history", to: history) }
     let verdict = RunVerdict(
       of: world, demandsProgress: progress || faults != nil, demandsOrder: linearizable, within: .usual())
-    let report = RunReport(world, verdict, unreached: unreached)
+    let report = RunReport(world, verdict, unreached: unreachedCommands)
     if json { try printJSON(report) } else { report.print() }
     if !verdict.violations.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
-    if let stop = world.stopReason { throw ExitStatus.unknown.error(stop.sentence(in: world.roster)) }
+    if let reason = world.stopReason { throw ExitStatus.unknown.error(reason.sentence(in: world.roster)) }
     if let obstacle = verdict.orderObstacle {
       throw ExitStatus.unknown.error("--linearizable: inconclusive: \(obstacle)")
     }
@@ -57,33 +65,35 @@ struct RunCommand: ParsableCommand {
     }
   }
 
+  /// Runs the system with the commands from `--script`, if there is one.
   private func play(
-    _ entry: SystemEntry, _ text: CommandText, _ settings: [Command]
+    _ entry: SystemEntry, _ commandText: CommandText, _ settings: [Command]
   ) throws -> Playback {
     guard kinds == nil else { throw ExitStatus.usage.error("--kinds requires --faults") }
-    var script = try script.map { try readScript($0, text) } ?? Script()
+    var script = try script.map { try readScript($0, commandText) } ?? Script()
     if let until { script.until = try readEnd(until) }
     let scenario = Scenario(
-      system: entry, seed: seed, roster: text.roster,
+      system: entry, seed: seed, roster: commandText.roster,
       script: settings.map { Timed(.start, $0) } + script.commands)
     let end = Position(
-      script.until?.instant ?? Instant(microseconds: 10_000_000), events: script.until?.events)
+      script.until?.instant ?? Self.defaultEnd, events: script.until?.events)
     let run = Run(name: "run", scenario: scenario, branches: Branches(end: end))
     return Playback(untilStormOrEndOf: run)
   }
 
-  /// Plays the same run as `netsplit chaos` for this seed.
+  /// Runs the system under the fault plan that `netsplit chaos` generates for `planSeed`.
   private func play(
-    plan number: UInt64, _ entry: SystemEntry, _ settings: [Command]
+    plan planSeed: UInt64, _ entry: SystemEntry, _ settings: [Command]
   ) throws -> any World {
     guard script == nil else { throw ExitStatus.usage.error("--faults and --script can't be combined") }
-    let (chaos, plan) = try readPlan(number, entry, until: until, kinds: kinds, settings)
+    let (chaos, plan) = try readPlan(planSeed, entry, until: until, kinds: kinds, settings)
     return chaos.play(plan, seed: seed).world
   }
 
   private static func lines(ofTrace world: any World) -> [String] {
     (0..<world.traceCount).map { world.traceLine($0).text(in: world.roster) }
   }
+
   private static func lines(ofHistory world: any World) -> [String] {
     HistoryText.lines(of: History(of: world))
   }
@@ -96,11 +106,16 @@ struct RunCommand: ParsableCommand {
 }
 
 extension TraceView {
-  /// The event as one line: its time, nodes, kind, message and sentence.
+  /// Formats the event as a line of the `--trace` file: time, nodes, kind, message and description.
   func text(in roster: Roster) -> String {
-    let ends = [node, other].compactMap { $0.map(roster.name) }
-    let who = ends.isEmpty ? "*" : ends.joined(separator: kind == .receive ? "<" : ">")
-    let name = message.map { " \($0.numbered)" + ($0.copy.map { " copy \($0)" } ?? "") } ?? ""
-    return "\((time - .zero).text) \(who) \(kind.rawValue)\(name) \(text)"
+    let nodeNames = [node, other].compactMap { $0.map(roster.name) }
+    let arrow = kind == .receive ? "<" : ">"
+    let subject = nodeNames.isEmpty ? "*" : nodeNames.joined(separator: arrow)
+    var line = "\((time - .zero).text) \(subject) \(kind.rawValue)"
+    if let message {
+      line += " \(message.numbered)"
+      if let copy = message.copy { line += " copy \(copy)" }
+    }
+    return "\(line) \(text)"
   }
 }

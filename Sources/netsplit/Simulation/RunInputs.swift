@@ -4,26 +4,26 @@ import Engine
 import Sessions
 
 /// Parses `name=value` as the command `set name value`.
-func readSetting(_ setting: String, _ text: CommandText) throws -> Command {
-  guard let equals = setting.firstIndex(of: "="), equals != setting.startIndex else {
+func readSetting(_ setting: String, _ commandText: CommandText) throws -> Command {
+  guard let equalsIndex = setting.firstIndex(of: "="), equalsIndex != setting.startIndex else {
     throw ExitStatus.usage.error(
       "--set \(quotedForMessage(setting)): expected name=value, such as rule=majority")
   }
-  let name = setting[..<equals]
-  let value = setting[setting.index(after: equals)...]
+  let name = setting[..<equalsIndex]
+  let value = setting[setting.index(after: equalsIndex)...]
   do {
-    return try text.parse("set \(name) \(value)")
+    return try commandText.parse("set \(name) \(value)")
   } catch { throw ExitStatus.usage.error("--set \(quotedForMessage(setting)): \(error.message)") }
 }
 
-/// Parses the value of `--until`, where a run ends.
+/// Parses the value of `--until` as the position at which a run ends.
 func readEnd(_ text: String) throws -> Position {
   do {
     return try Position(parsing: text)
   } catch { throw ExitStatus.usage.error("--until \(quotedForMessage(text)): \(error.message)") }
 }
 
-/// The same for a run with a fault plan, which ends at a time and not at an event.
+/// Parses the value of `--until` for a fault plan, which has to end at a time rather than at an event.
 func readPlanEnd(_ text: String) throws -> Instant {
   let position = try readEnd(text)
   guard position.events == nil else {
@@ -32,48 +32,49 @@ func readPlanEnd(_ text: String) throws -> Instant {
   return position.instant
 }
 
-/// Parses kinds of fault such as `crash,partition`. The result has each kind once.
+/// Parses the value of `--kinds`, such as `crash,partition`. The result is in declaration order and has no
+/// duplicates.
 func readKinds(_ text: String) throws -> [FaultKind] {
   let names = FaultKind.allCases.map(\.rawValue)
-  let chosen = try text.split(separator: ",", omittingEmptySubsequences: false).map { word in
-    guard let kind = FaultKind(rawValue: String(word)) else {
+  let kinds = try text.split(separator: ",", omittingEmptySubsequences: false).map { name in
+    guard let kind = FaultKind(rawValue: String(name)) else {
       throw ExitStatus.usage.error(
-        "--kinds \(quotedForMessage(text)): unknown fault kind \(quotedForMessage(word))"
-          + "\(didYouMean(String(word), among: names)) (kinds: \(names.joined(separator: ", ")))")
+        "--kinds \(quotedForMessage(text)): unknown fault kind \(quotedForMessage(name))"
+          + "\(didYouMean(String(name), among: names)) (kinds: \(names.joined(separator: ", ")))")
     }
     return kind
   }
-  return FaultKind.allCases.filter(chosen.contains)
+  return FaultKind.allCases.filter(kinds.contains)
 }
 
-/// Reads the file of `--script`.
-func readScript(_ path: String, _ text: CommandText) throws -> Script {
+/// Reads and parses the file that `--script` names.
+func readScript(_ path: String, _ commandText: CommandText) throws -> Script {
   let file = try open(path)
   do {
-    return try ScriptText.read(file.lines, text: text)
+    return try ScriptText.read(file.lines, text: commandText)
   } catch { throw ExitStatus.badInput.error(at: located(path, error)) }
 }
 
-/// Draws the fault plan of `--faults`, as `netsplit chaos` does, also where `--until` says nothing.
+/// Generates the fault plan for `--faults`. It matches the one from `netsplit chaos`, including the default
+/// length if `until` is nil.
 func readPlan(
-  _ number: UInt64, _ entry: SystemEntry, until: String?, kinds: String?, _ settings: [Command]
+  _ seed: UInt64, _ entry: SystemEntry, until: String?, kinds: String?, _ settings: [Command]
 ) throws -> (Chaos, FaultPlan) {
   let chaos = Chaos(
     entry, until: try until.map(readPlanEnd), settings: settings, kinds: try kinds.map { try readKinds($0) })
   do {
-    return (chaos, try chaos.plan(number))
+    return (chaos, try chaos.plan(seed))
   } catch { throw ExitStatus.usage.error("--until \(chaos.length): \(error)") }
 }
 
 /// Quotes a word for the shell, if it needs quotes.
 func shellWord(_ text: String) -> String {
-  let isBare =
-    !text.isEmpty
-    && text.utf8.allSatisfy { byte in
-      switch byte {
-      case 0x30...0x39, 0x41...0x5A, 0x61...0x7A: true
-      default: "_-=.,%+:/@".utf8.contains(byte)
-      }
+  let isSafe = text.unicodeScalars.allSatisfy { scalar in
+    switch scalar {
+    case "0"..."9", "A"..."Z", "a"..."z": true
+    default: "_-=.,%+:/@".unicodeScalars.contains(scalar)
     }
-  return isBare ? text : "'" + text.replacing("'", with: "'\\''") + "'"
+  }
+  if isSafe, !text.isEmpty { return text }
+  return "'" + text.replacing("'", with: "'\\''") + "'"
 }

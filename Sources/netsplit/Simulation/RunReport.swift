@@ -2,8 +2,9 @@ import Console
 import Engine
 import Sessions
 
-/// The result of a run.
+/// The summary of a headless run, printed as text or as JSON. The property names are the JSON keys.
 struct RunReport: Encodable {
+  /// A command that had no effect.
   struct Ignored: Encodable {
     let atMicroseconds: Int64
     let command: String
@@ -19,7 +20,9 @@ struct RunReport: Encodable {
   let received: Int
   let lost: Int
   let inFlight: Int
+  /// The number of client operations with each outcome.
   let operations: [String: Int]
+  /// The number of acknowledged writes that were lost.
   let lostAcknowledged: Int
   let staleReads: Int
   let violations: [String]
@@ -28,7 +31,7 @@ struct RunReport: Encodable {
   let metrics: [String: JSONValue]
   let ignoredCommands: [Ignored]
 
-  /// - Parameter unreached: the script's commands that were due after the run ended.
+  /// - Parameter unreached: The script's commands that were due after the run ended.
   init(_ world: any World, _ verdict: RunVerdict? = nil, unreached: [Timed<Command>] = []) {
     let verdict = verdict ?? RunVerdict(of: world, demandsProgress: false)
     system = world.schema.description.name
@@ -38,7 +41,9 @@ struct RunReport: Encodable {
     events = world.eventCount
     let kinds = (0..<world.traceCount).map(world.traceKind)
     func count(_ kind: TraceView.Kind) -> Int { kinds.count { $0 == kind } }
-    (sent, received, lost) = (count(.send), count(.receive), count(.lost))
+    sent = count(.send)
+    received = count(.receive)
+    lost = count(.lost)
     inFlight = world.flights.count
     operations = Dictionary(grouping: world.history, by: \.status.text).mapValues(\.count)
     lostAcknowledged = world.rows(of: "lost_acked")?.count ?? 0
@@ -47,13 +52,13 @@ struct RunReport: Encodable {
     digest = RecordingText.digestText(world.digest)
     metrics = Dictionary(
       uniqueKeysWithValues: world.schema.metrics.map { ($0.name, JSONValue(world.global($0.name) ?? .none)) })
-    let late = unreached.map {
+    let lateCommands = unreached.map {
       IgnoredCommand($0.content, at: $0.position.instant, reason: .runEnded(at: world.now))
     }
-    let text = CommandText(roster: world.roster)
-    ignoredCommands = (world.ignoredCommands + late).map {
+    let commandText = CommandText(roster: world.roster)
+    ignoredCommands = (world.ignoredCommands + lateCommands).map {
       Ignored(
-        atMicroseconds: $0.time.microseconds, command: text.print($0.command),
+        atMicroseconds: $0.time.microseconds, command: commandText.print($0.command),
         reason: $0.explanation(in: world.roster))
     }
   }
@@ -68,7 +73,7 @@ struct RunReport: Encodable {
     printMetrics()
     printIgnoredCommands()
     say("violations: \(violations.isEmpty ? "none" : "\(violations.count)")")
-    for sentence in violations { say(sentence) }
+    for violation in violations { say(violation) }
     say("digest=\(digest)")
   }
 
@@ -81,8 +86,8 @@ struct RunReport: Encodable {
   private func printIgnoredCommands() {
     guard !ignoredCommands.isEmpty else { return }
     say("commands that had no effect: \(ignoredCommands.count)")
-    for ignored in ignoredCommands {
-      say("  \(Duration.microseconds(ignored.atMicroseconds).text) \(ignored.command): \(ignored.reason)")
+    for entry in ignoredCommands {
+      say("  \(Duration.microseconds(entry.atMicroseconds).text) \(entry.command): \(entry.reason)")
     }
   }
 }

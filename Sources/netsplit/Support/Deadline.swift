@@ -10,7 +10,7 @@ func result<Output: Sendable>(by deadline: DispatchTime, of work: @escaping @Sen
   return mailbox.receive(by: deadline)
 }
 
-/// Passes one value between two threads. The semaphore orders the one write before any read.
+/// Passes one value between two threads. The semaphore ensures that the write happens before the read.
 private final class Mailbox<Content: Sendable>: @unchecked Sendable {
   private var content: Content?
   private let sent = DispatchSemaphore(value: 0)
@@ -19,6 +19,7 @@ private final class Mailbox<Content: Sendable>: @unchecked Sendable {
     content = value
     sent.signal()
   }
+
   func receive(by deadline: DispatchTime) -> Content? {
     sent.wait(timeout: deadline) == .success ? content : nil
   }

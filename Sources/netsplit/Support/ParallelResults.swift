@@ -1,11 +1,12 @@
 import Platform
 import Dispatch
 
-/// Computes the results for `0..<count` on several threads and hands them out in order, as they're ready.
+/// Computes the results for `0..<count` on several threads and returns them in order as they become ready.
 ///
-/// The caller sees exactly what a loop would give it, errors included. The threads work only a bounded
-/// distance ahead, so `count` can be huge.
+/// The caller sees exactly what a sequential loop would produce, including errors. The threads only work a
+/// bounded distance ahead, so `count` can be huge.
 final class ParallelResults<Output: Sendable> {
+  /// Holds the result of one work item.
   private final class Slot: Sendable {
     /// Written once by the work item, and read only after waiting for it.
     nonisolated(unsafe) var result: Result<Output, any Error>?
@@ -20,12 +21,12 @@ final class ParallelResults<Output: Sendable> {
   private var pending: [(work: DispatchWorkItem, slot: Slot)] = []
   private var scheduled: UInt64 = 0
 
-  /// - Parameter jobs: the number of threads; nil for one per core.
+  /// - Parameter jobs: The number of threads, or nil for one per core.
   init(count: UInt64, jobs: Int?, compute: @escaping @Sendable (UInt64) throws -> Output) {
     self.count = count
     self.compute = compute
-    let threads = jobs ?? ProcessInfo.processInfo.activeProcessorCount
-    queues = (0..<max(1, threads)).map { DispatchQueue(label: "job \($0)") }
+    let threadCount = jobs ?? ProcessInfo.processInfo.activeProcessorCount
+    queues = (0..<max(1, threadCount)).map { DispatchQueue(label: "job \($0)") }
   }
 
   deinit {
