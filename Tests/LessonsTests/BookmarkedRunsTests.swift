@@ -1,29 +1,26 @@
-import Views
-import Systems
 import Engine
 import Lessons
 import Sampling
 import Sessions
 import Testing
 
-/// Goals that ask the runs which a learner has kept under names of his own.
+/// Tests goals that query the runs a learner has bookmarked.
 @Suite struct BookmarkedRunsTests {
   private let path = "01-networks-and-messages/03-timeouts"
   private let faults = [
     "drop user>server pay#1", "drop server>user reply#1", "crash server", "freeze server",
   ]
 
-  /// The lesson at the step where its runs are made.
+  /// Opens the lesson at the step where the learner bookmarks runs.
   private func begin() throws -> (LessonRun, Session) {
-    let lesson = try #require(
-      LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+    let lesson = try #require(parseLesson(try lessonText(path)).lesson)
     var run = LessonRun(lesson)
     var session = LessonRun.session(for: lesson)
     run.open(step: "worlds", in: &session)
     return (run, session)
   }
 
-  /// Watches stop it on its way.
+  /// Plays the run in small increments, dismissing any watch that pauses it.
   private func play(_ run: inout LessonRun, _ session: inout Session) {
     for _ in 0..<5 {
       session.advance(by: .milliseconds(500))
@@ -31,7 +28,7 @@ import Testing
     }
   }
 
-  @Test func aGoalAboutAllBookmarkedRunsIsReachedWhenTheLastOfThemIsKept() throws {
+  @Test func `a goal that queries all bookmarks is reached when the last run is bookmarked`() throws {
     var (run, session) = try begin()
     for (index, fault) in faults.enumerated() {
       #expect(run.stage == .open && run.marks(in: session).map(\.holds).prefix(4).count { $0 } == index)
@@ -46,7 +43,7 @@ import Testing
     #expect(parts.count == 5 && parts.allSatisfy { $0.asked == .bookmarks && $0.holds })
   }
 
-  @Test func theSameCauseUnderTwoNamesCountsOnce() throws {
+  @Test func `bookmarking the same failure under several names counts once`() throws {
     var (run, session) = try begin()
     for name in ["one", "two", "three", "four"] {
       try session.submit(session.text.parse(faults[0]))
@@ -59,33 +56,30 @@ import Testing
     #expect(run.marks(in: session).map(\.holds) == [true, false, false, false, false])
   }
 
-  @Test(.long) func aSolutionMayBeSeveralRunsWhereEachIsBookmarked() throws {
+  @Test(.long) func `a goal can have several solutions if each one bookmarks its run`() throws {
     let text = try lessonText(path)
-    let lesson = try #require(
-      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+    let lesson = try #require(parseLesson(text).lesson)
     #expect(
       lesson.solutions(of: "g1").map { $0.bookmarks.map(\.content) } == [
         ["one"], ["two"], ["three"], ["four"],
       ])
-    let fewer = text.replacing("bookmark three", with: "bookmark two")
-    let failures = Proof.of(
-      try #require(LessonText.parse(fewer, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
-    ).filter {
-      !$0.holds
-    }
-    let ending = "does not hold after its solution, at 2s: any(runs where cause == reply_lost) is false"
+    let duplicateNameText = text.replacing("bookmark three", with: "bookmark two")
+    let brokenLesson = try #require(parseLesson(duplicateNameText).lesson)
+    let failures = Proof.of(brokenLesson).filter { !$0.holds }
+    let expectedSuffix =
+      "does not hold after its solution, at 2s: any(runs where cause == reply_lost) is false"
     #expect(failures.map(\.subject) == ["goal g1"])
-    #expect(failures.first?.text.hasSuffix(ending) == true, "\(failures.map(\.text))")
-    let without = LessonText.parse(
-      text.replacing("at 1500ms bookmark three", with: "until 2s"), systems: .netsplit,
-      panels: PanelInfo.lessonNames
+    #expect(failures.first?.text.hasSuffix(expectedSuffix) == true, "\(failures.map(\.text))")
+    let missingBookmarkProblems = parseLesson(
+      text.replacing("at 1500ms bookmark three", with: "until 2s")
     ).problems
-    #expect(without.map(\.message) == ["the goal \"g1\" already has a solution"])
-    let badly = LessonText.parse(
-      text.replacing("at 1500ms bookmark three", with: "at 1500ms bookmark 3"), systems: .netsplit,
-      panels: PanelInfo.lessonNames
+    #expect(missingBookmarkProblems.map(\.message) == ["the goal \"g1\" already has a solution"])
+    let invalidNameProblems = parseLesson(
+      text.replacing("at 1500ms bookmark three", with: "at 1500ms bookmark 3")
     )
     .problems
-    #expect(badly.count == 1 && badly[0].message.contains("the name of a run"), "\(badly)")
+    #expect(
+      invalidNameProblems.count == 1 && invalidNameProblems[0].message.contains("the name of a run"),
+      "\(invalidNameProblems)")
   }
 }

@@ -4,6 +4,7 @@ import Lessons
 import Systems
 import Testing
 
+/// Tests name resolution and type checking in conditions.
 @Suite struct ConditionCheckTests {
   @Test(arguments: [
     ("any(nodes where rol == leader)", "17: unknown name \"rol\"; did you mean \"role\"?"),
@@ -68,7 +69,7 @@ import Testing
     ("rule == majority and n1.role == n2 and any(nodes where name == n2)", "nothing"),
     ("distinct(load of runs where ever(n1.term > 1)) >= 1 and g1", "nothing"),
   ])
-  func namesAndTypesAreChecked(_ text: String, _ message: String) {
+  func `unknown names and type errors are reported`(_ text: String, _ message: String) {
     if message == "verb" {
       #expect(problem(text).hasPrefix("26: \"crush\" is not one of: crash, restart"))
       #expect(problem(text).hasSuffix("did you mean \"crash\"?"))
@@ -84,13 +85,13 @@ import Testing
     "any(messages where clogged) and any(links where clogged and not cut)",
     "ever(any(messages where damaged and kind == replicate))", "checksum == false",
   ])
-  func everyFaultCanBeAskedFor(_ text: String) throws {
+  func `conditions can query every kind of fault`(_ text: String) throws {
     let schema = try Catalog.netsplit.entry(named: "replicated-kv").schema
     let scope = ConditionScope(schema, roster: Roster(nodes: ["n1", "n2"]))
     #expect(throws: Never.self) { try checked(text, in: scope) }
   }
 
-  @Test func aWordThatIsAlsoAFieldMustBeQuoted() throws {
+  @Test func `a symbol that is also a field name must be quoted`() throws {
     let table = TableSchema(
       "nodes", "",
       [
@@ -107,7 +108,7 @@ import Testing
     #expect(throws: Never.self) { try checked("any(nodes where role == \"up\")", in: scope) }
   }
 
-  @Test func aConditionKnowsWhatItReads() throws {
+  @Test func `a checked condition lists its dependencies`() throws {
     let condition = try checked("ever(any(nodes where up)) and in_run(alone, count(ops) > 1) and did(crash)")
     #expect(condition.tables == ["nodes"])
     #expect(condition.runs == ["alone"])

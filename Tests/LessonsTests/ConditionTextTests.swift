@@ -5,16 +5,17 @@ import Sampling
 import Testing
 import Wording
 
+/// Tests parsing and printing conditions.
 @Suite struct ConditionTextTests {
   @Test(arguments: plannedConditions)
-  func everyPlannedConditionParsesAndPrintsBack(_ text: String) throws {
-    let first = try ConditionText.parse(text, at: SourceLocation(1, 1))
-    let again = try ConditionText.parse(first.text, at: SourceLocation(9, 9))
-    #expect(first == again, "\(first.text)")
-    #expect(again.text == first.text)
+  func `every sample condition round-trips through the printer`(_ text: String) throws {
+    let parsed = try ConditionText.parse(text, at: SourceLocation(1, 1))
+    let reparsed = try ConditionText.parse(parsed.text, at: SourceLocation(9, 9))
+    #expect(parsed == reparsed, "\(parsed.text)")
+    #expect(reparsed.text == parsed.text)
   }
 
-  @Test func thePlanHasAllItsConditions() { #expect(plannedConditions.count == 56) }
+  @Test func `no sample condition is missing`() { #expect(plannedConditions.count == 56) }
 
   @Test(arguments: [
     ("a or b and not c", "a or b and not c"), ("(a or b) and c", "(a or b) and c"),
@@ -30,7 +31,8 @@ import Wording
     ("[] == [1, [2], ok]", "[] == [1, [2], ok]"), ("f() == g(1, x)", "f() == g(1, x)"),
     ("sum(a + b of t where c) > 1", "sum(a + b of t where c) > 1"), ("at > 1s", "at > 1s"),
   ])
-  func printingKeepsTheForm(_ text: String, _ printed: String) throws {
+  func `printing normalizes the text without changing its structure`(_ text: String, _ printed: String) throws
+  {
     guard printed != "nothing" else {
       #expect(throws: Diagnostic.self) { try ConditionText.parse(text, at: SourceLocation(1, 1)) }
       return
@@ -40,7 +42,7 @@ import Wording
     #expect(try ConditionText.parse(printed, at: SourceLocation(1, 1)) == expression)
   }
 
-  @Test(.long) func randomExpressionsPrintAndParseBack() throws {
+  @Test(.long) func `random expressions round-trip through the printer`() throws {
     var random = Random(seed: 11, stream: "expressions")
     for _ in 0..<2_000 {
       let expression = Self.expression(depth: 4, &random)
@@ -50,19 +52,19 @@ import Wording
   }
 
   static func expression(depth: Int, _ random: inout Random) -> Expression {
-    let place = SourceLocation(1, 1)
+    let location = SourceLocation(1, 1)
     let inner = { (random: inout Random) in expression(depth: depth - 1, &random) }
-    let leaf: [Expression.Form] = [
+    let leaves: [Expression.Form] = [
       .literal(.int(random.pick(0...99))), .literal(.number(0.5)), .literal(.bool(true)),
       .literal(.none), .literal(.text("a\"b")), .literal(.time(.milliseconds(1500))),
       .literal(.percent(ppm: 12_500)), .name("up", arguments: nil), .name("in_flight", arguments: nil),
     ]
     let pick = { (count: Int, random: inout Random) in random.pick(0..<count) }
-    guard depth > 0 else { return Expression(leaf[pick(leaf.count, &random)], at: place) }
-    let over = Over(
+    guard depth > 0 else { return Expression(leaves[pick(leaves.count, &random)], at: location) }
+    let source = Over(
       [[], ["a"], ["a", "b"]][pick(3, &random)], in: "nodes",
       where: pick(2, &random) == 0 ? nil : inner(&random),
-      at: place)
+      at: location)
     let form: Expression.Form
     switch pick(15, &random) {
     case 0: form = .either([inner(&random), inner(&random), inner(&random)])
@@ -72,29 +74,30 @@ import Wording
     case 4...6:
       let symbol = Operator.allCases[pick(Operator.allCases.count, &random)]
       form = .binary(symbol, inner(&random), inner(&random))
-    case 7: form = .query(Quantifier.allCases[pick(4, &random)], over)
-    case 8: form = .aggregate(Aggregate.allCases[pick(8, &random)], inner(&random), over)
+    case 7: form = .query(Quantifier.allCases[pick(4, &random)], source)
+    case 8: form = .aggregate(Aggregate.allCases[pick(8, &random)], inner(&random), source)
     case 9: form = .trace(TemporalOperator.allCases[pick(4, &random)], inner(&random))
     case 10: form = .held(inner(&random), for: .time(.seconds(2)))
     case 11: form = .list([inner(&random)])
     case 12: form = .member(inner(&random), "term", arguments: pick(2, &random) == 0 ? nil : [inner(&random)])
     case 13: form = .at(.time(.seconds(4)), inner(&random))
-    default: form = .inRun("alone", .init(.before(inner(&random), inner(&random)), at: place))
+    default: form = .inRun("alone", .init(.before(inner(&random), inner(&random)), at: location))
     }
-    return Expression(form, at: place)
+    return Expression(form, at: location)
   }
 
-  @Test func limitsAreNamed() throws {
-    let deep = String(repeating: "(", count: 65) + "a" + String(repeating: ")", count: 65)
-    #expect(problem(deep) == "65: this condition is nested too deeply: at most 64 levels are allowed")
-    let nots = String(repeating: "not ", count: 65) + "up"
-    #expect(problem(nots).hasSuffix("nested too deeply: at most 64 levels are allowed"))
-    let long = Array(repeating: "1", count: 70).joined(separator: " + ")
-    #expect(problem(long).hasSuffix("nested too deeply: at most 64 levels are allowed"))
-    let wide = Array(repeating: "tries > 1", count: 700).joined(separator: " and ")
-    #expect(problem(wide).hasSuffix("this condition is too large: at most 2000 parts are allowed"))
-    let fits = Array(repeating: "tries > 1", count: 600).joined(separator: " and ")
-    #expect(problem(fits) == "nothing")
+  @Test func `exceeding a limit produces an error that names it`() throws {
+    let deepParentheses = String(repeating: "(", count: 65) + "a" + String(repeating: ")", count: 65)
+    #expect(
+      problem(deepParentheses) == "65: this condition is nested too deeply: at most 64 levels are allowed")
+    let deepNegation = String(repeating: "not ", count: 65) + "up"
+    #expect(problem(deepNegation).hasSuffix("nested too deeply: at most 64 levels are allowed"))
+    let longSum = Array(repeating: "1", count: 70).joined(separator: " + ")
+    #expect(problem(longSum).hasSuffix("nested too deeply: at most 64 levels are allowed"))
+    let tooManyTerms = Array(repeating: "tries > 1", count: 700).joined(separator: " and ")
+    #expect(problem(tooManyTerms).hasSuffix("this condition is too large: at most 2000 parts are allowed"))
+    let largeButValid = Array(repeating: "tries > 1", count: 600).joined(separator: " and ")
+    #expect(problem(largeButValid) == "nothing")
   }
 
   @Test(arguments: [
@@ -113,5 +116,7 @@ import Wording
     ("any(a, a in nodes)", "8: the two names of a pair must differ"),
     ("sum(term nodes) > 1", "10: found \"nodes\", expected \"of\" and a table"),
   ])
-  func wrongTextIsRefusedWithItsPlace(_ text: String, _ message: String) { #expect(problem(text) == message) }
+  func `syntax errors are reported with their column`(_ text: String, _ message: String) {
+    #expect(problem(text) == message)
+  }
 }

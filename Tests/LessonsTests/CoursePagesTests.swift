@@ -1,12 +1,12 @@
-import Views
 import Foundation
 import Lessons
 import Testing
+import Views
 
 @testable import Systems
 
 @Suite struct CoursePagesTests {
-  @Test func `pages are named after the lessons of the course, in its order`() {
+  @Test func `the search corpus lists lessons in course order`() {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()
     let shelf = LessonShelf(
@@ -16,7 +16,7 @@ import Testing
     let lessons = shelf.entries.compactMap(\.header).map { $0.formerID ?? $0.id }
     let pages = CoursePages.all.map(\.title)
     #expect(pages.filter(lessons.contains) == lessons.filter(pages.contains))
-    // Some pages are older than their lessons. A new lesson needs no page.
+    // The match needn't be exact: some pages have no lesson, and new lessons don't need a page.
     #expect(lessons.count(where: pages.contains) >= 36)
   }
 }

@@ -1,13 +1,11 @@
-import Views
-import Systems
 import Sampling
 import Testing
 
 @testable import Lessons
 
-/// The course teaches all of the introduction that it was made for.
+/// Checks that the course covers every topic in the introductory text that it was based on.
 @Suite struct CoverageTests {
-  /// The subjects of the introduction in its order, each with the lessons that teach it.
+  /// The introduction's topics, in order, each with the ids of the lessons that teach it.
   private static let subjects: [(String, [String])] = [
     ("one system of independent computers", ["what-is-a-distributed-system", "unreliable-networks"]),
     ("more than one computer can do", ["scaling-bottlenecks", "tail-latency", "design-your-own"]),
@@ -58,7 +56,7 @@ import Testing
     ("partial failures", ["partial-failure", "split-brain", "circuit-breakers", "cap-theorem"]),
     ("consistency", ["race-conditions", "quorums", "vector-clocks"]),
     ("CAP", ["cap-theorem"]),
-    ("clock synchronisation", ["clock-skew", "lamport-clocks", "vector-clocks", "truetime"]),
+    ("clock synchronization", ["clock-skew", "lamport-clocks", "vector-clocks", "truetime"]),
     ("limits of scaling", ["coordination-overhead", "data-locality", "scaling-bottlenecks"]),
     ("security and privacy", ["secure-channels", "service-identity"]),
     (
@@ -70,32 +68,38 @@ import Testing
     ),
     ("the summary", ["flp", "kafka-replication", "design-your-own"]),
   ]
+
   private static let course = allLessonPaths.compactMap {
-    try? LessonText.parse(lessonText($0), systems: .netsplit, panels: PanelInfo.lessonNames).lesson
+    try? parseLesson(lessonText($0)).lesson
   }
 
-  /// `Tests/run` proves every lesson of the course.
-  @Test(.long) func `every subject of the introduction has lessons in the course`() {
-    let course = Self.course.map(\.header.id)
-    for (subject, ids) in Self.subjects {
-      #expect(Set(ids).subtracting(course) == [], "\(subject)")
+  /// This only checks that the lessons exist. `Tests/run` proves them.
+  @Test(.long) func `the course has lessons for every topic in the introduction`() {
+    let lessonIDs = Self.course.map(\.header.id)
+    for (topic, ids) in Self.subjects {
+      #expect(Set(ids).subtracting(lessonIDs) == [], "\(topic)")
     }
   }
-  @Test func `every lesson that the program names is in the course`() {
-    let named = FastTrack.ids + Glossary.all.map(\.lesson) + Self.course.flatMap(\.header.needs)
-    #expect(Set(named + [FinalReview.lastLesson]).subtracting(Self.course.map(\.header.id)) == [])
+
+  @Test func `every lesson that the program refers to exists`() {
+    let referencedIDs = FastTrack.ids + Glossary.all.map(\.lesson) + Self.course.flatMap(\.header.needs)
+    #expect(Set(referencedIDs + [FinalReview.lastLesson]).subtracting(Self.course.map(\.header.id)) == [])
   }
 
-  @Test func `the last questions begin with what was wrong though certain, and go through all chapters`()
+  @Test func `the final review starts with confident mistakes and covers every chapter`()
     throws
   {
     var progress = Progress()
-    for (question, sure, isRight) in [("q-money", 1, false), ("q-parts", 3, false), ("q-parts", 3, true)] {
+    for (question, confidence, isCorrect) in [
+      ("q-money", 1, false), ("q-parts", 3, false), ("q-parts", 3, true),
+    ] {
       progress.note(
-        .init(lesson: FinalReview.lastLesson, question: question, option: 1, sure: sure, isRight: isRight))
+        .init(
+          lesson: FinalReview.lastLesson, question: question, option: 1, sure: confidence, isRight: isCorrect)
+      )
     }
-    let asked = FinalReview.questions(of: Self.course, after: progress)
-    #expect(asked.prefix(2).map(\.question.id) == ["q-parts", "q-money"])
-    #expect(asked.count == 12 && Set(asked.map(\.lesson.header.chapter)) == Set(1...10))
+    let questions = FinalReview.questions(of: Self.course, after: progress)
+    #expect(questions.prefix(2).map(\.question.id) == ["q-parts", "q-money"])
+    #expect(questions.count == 12 && Set(questions.map(\.lesson.header.chapter)) == Set(1...10))
   }
 }

@@ -1,15 +1,15 @@
-import Views
 import Foundation
 import Systems
 import Lessons
 import Testing
+import Views
 
 @Suite struct FastTrackTests {
-  @Test func `the track has fourteen lessons, each once`() {
+  @Test func `the fast track has fourteen distinct lessons`() {
     #expect(FastTrack.ids.count == 14 && Set(FastTrack.ids).count == 14)
   }
 
-  @Test func `only the lessons that there are count, in the order of the course`() {
+  @Test func `the fast track lists the installed lessons in course order`() {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()
     let shelf = LessonShelf(
@@ -19,6 +19,6 @@ import Testing
     #expect(ids == FastTrack.ids.filter { id in shelf.entries.contains { $0.header?.id == id } })
     #expect(ids.count >= 2)
     let course = shelf.entries.compactMap(\.header?.id).filter(FastTrack.ids.contains)
-    #expect(ids == course, "the track follows the course")
+    #expect(ids == course, "the fast track must be in course order")
   }
 }

@@ -1,20 +1,15 @@
-import Views
 import Conditions
 import Engine
 import Lessons
 import Sessions
-import Systems
 import Testing
 import Wording
 
-/// Which event made a part of a goal hold, or broke it: held against a run that is stepped by hand.
+/// Tests finding the events that changed whether each part of a goal holds.
 @Suite struct GoalChangesTests {
-  /// The learner's run of the step in which the split brain is made, with these commands.
+  /// Plays the commands as a learner would, in the step where they have to cause a split brain.
   private func played(_ lines: [String], until end: Duration) throws -> (LessonRun, Session) {
-    let lesson = try #require(
-      LessonText.parse(
-        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
-      ).lesson)
+    let lesson = try #require(parseLesson(try lessonText("05-consensus/25-split-brain")).lesson)
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: "break", in: &session)
@@ -22,41 +17,43 @@ import Wording
     for timed in script.commands {
       session.advance(by: timed.position.instant - session.now)
       try session.submit(timed.content)
-      let verb = session.text.print(timed.content).prefix { $0 != " " }
-      run.note(verb: String(verb), in: &session)
+      let commandName = session.text.print(timed.content).prefix { $0 != " " }
+      run.note(verb: String(commandName), in: &session)
     }
     session.advance(by: .zero + end - session.now)
     run.refresh(&session)
     return (run, session)
   }
+
   private static let split = [
     "4s partition n1 west | n2 n3 east", "5s op west write cart \"book\"", "6s op east write cart \"lamp\"",
     "9s heal", "11s op west write cart \"pen\"",
   ]
 
-  /// When each part changed, found event by event.
+  /// A reference implementation that finds each condition's changes by single-stepping the run.
   private func changes(_ conditions: [CheckedCondition], _ session: Session) throws -> [[(Instant, Bool)]] {
-    var world = Playback(session.scenario)
+    var playback = Playback(session.scenario)
     var evaluators = conditions.map { Evaluator($0) }
-    var before = [Bool]()
-    var found: [[(Instant, Bool)]] = conditions.map { _ in [] }
+    var previous: [Bool] = []
+    var changes: [[(Instant, Bool)]] = conditions.map { _ in [] }
+
     func compare() {
-      let now = evaluators.indices.map { index in
-        evaluators[index].observe(world.world)
-        return evaluators[index].holds(in: world.world)
+      let current = evaluators.indices.map { index in
+        evaluators[index].observe(playback.world)
+        return evaluators[index].holds(in: playback.world)
       }
-      for index in now.indices where !before.isEmpty && before[index] != now[index] {
-        found[index].append((world.world.now, now[index]))
+      for index in current.indices where !previous.isEmpty && previous[index] != current[index] {
+        changes[index].append((playback.world.now, current[index]))
       }
-      before = now
+      previous = current
     }
     compare()
     let commands = session.branches.commands
-    while world.step(commands, limit: Position(session.now)) { compare() }
-    return found
+    while playback.step(commands, limit: Position(session.now)) { compare() }
+    return changes
   }
 
-  @Test func theFirstAndTheLastChangeAreThoseOfARunThatIsSteppedByHand() throws {
+  @Test func `the first and last changes match those found by single-stepping`() throws {
     let (run, session) = try played(Self.split, until: .seconds(12))
     let parts = try #require(run.changes(ofGoal: "g1", in: session))
     let goal = try #require(run.lesson.goal("g1"))
@@ -69,13 +66,11 @@ import Wording
     }
   }
 
-  @Test func whatBrokeAPartIsNamed() throws {
-    let (run, session) = try played(["1s crash n1", "3s restart n1"], until: .seconds(4))
+  @Test func `a change identifies the event that caused it`() throws {
+    let (_, session) = try played(["1s crash n1", "3s restart n1"], until: .seconds(4))
     let text = try lessonText("05-consensus/25-split-brain").replacing(
       "any(faults where verb == heal) and count(lost_acked) >= 1", with: "any(nodes where not up)")
-    let lesson = try #require(
-      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
-    _ = run
+    let lesson = try #require(parseLesson(text).lesson)
     let part = try #require(LessonRun(lesson).changes(ofGoal: "g1", in: session)?.last)
     #expect(!part.holds && part.asked == nil)
     let first = try #require(part.first)
@@ -86,11 +81,10 @@ import Wording
     #expect(session.world.traceLine(record).text == "restart n1")
   }
 
-  @Test func whatTheLearnerDidCountsFromWhenItWasDone() throws {
+  @Test func `a learner's command counts only from the time it was issued`() throws {
     let text = try lessonText("05-consensus/25-split-brain").replacing(
       "any(faults where verb == heal) and count(lost_acked) >= 1", with: "did(heal)")
-    let lesson = try #require(
-      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+    let lesson = try #require(parseLesson(text).lesson)
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: "break", in: &session)
@@ -101,7 +95,7 @@ import Wording
     #expect(part.holds && part.first?.instant == Instant.zero + .seconds(2) && part.first == part.last)
   }
 
-  @Test func aPartThatAsksAnotherRunSaysWhich() throws {
+  @Test func `a part that queries another run names that run`() throws {
     let (run, session) = try played(Self.split, until: .seconds(12))
     let parts = try #require(run.changes(ofGoal: "g2", in: session))
     #expect(parts.map(\.asked) == [.run("majority"), .run("majority")])
@@ -110,18 +104,15 @@ import Wording
   }
 }
 
-/// Runs that were played, as text for a lesson.
+/// Tests exporting a played run as lesson source.
 @Suite struct SavedScenarioTests {
   private func lines(_ world: any World) -> [String] {
     (0..<world.traceCount).map { "\(world.traceLine($0).time) \(world.traceLine($0).text)" }
   }
 
   @Test(arguments: [UInt64(1), 7, 21])
-  func whatIsSavedFromPlayIsTheSameRunInALesson(_ seed: UInt64) throws {
-    let lesson = try #require(
-      LessonText.parse(
-        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
-      ).lesson)
+  func `an exported run replays identically in a lesson`(_ seed: UInt64) throws {
+    let lesson = try #require(parseLesson(try lessonText("05-consensus/25-split-brain")).lesson)
     var scenario = lesson.scenario
     scenario.seed = seed
     var session = Session(scenario, name: "mine")
@@ -131,7 +122,7 @@ import Wording
       try session.submit(try session.text.parse(line))
       session.advance(by: .milliseconds(1_370))
     }
-    let saved = SavedScenario.text(of: session)
+    let source = SavedScenario.text(of: session)
     let text = """
       ---
       id: saved
@@ -141,22 +132,24 @@ import Wording
       ---
 
       ## one · One
-      \(saved)
+      \(source)
       """
-    let (parsed, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
-    let again = try #require(parsed, "\(problems) \(saved)")
-    #expect(again.scenario.seed == seed && again.scenario.roster == scenario.roster)
-    let run = again.steps.flatMap(\.blocks).compactMap { block in
+    let (parsed, problems) = parseLesson(text)
+    let exportedLesson = try #require(parsed, "\(problems) \(source)")
+    #expect(exportedLesson.scenario.seed == seed && exportedLesson.scenario.roster == scenario.roster)
+    let run = exportedLesson.steps.flatMap(\.blocks).compactMap { block in
       if case .run(let run) = block.content { run } else { nil }
     }[0]
     #expect(run.name == "mine")
-    let end = Position(again.end(of: run))
-    // Given by hand it is the same run; played by the lesson the same happens, by the script.
+    let end = Position(exportedLesson.end(of: run))
+    // Issued as the learner's commands, the script reproduces the digest. Played as a scripted run, it
+    // reproduces the trace.
     let branches = Branches(commands: run.script.commands, end: end)
-    let given = Playback(playing: Run(name: "mine", scenario: again.scenario, branches: branches))
-    #expect(given.world.digest == session.world.digest, "\(saved)")
-    let played = Playback(
-      playing: Run(name: "mine", scenario: again.scenario(of: run), branches: Branches(end: end)))
-    #expect(lines(played.world) == lines(session.world), "\(saved)")
+    let manualPlayback = Playback(
+      playing: Run(name: "mine", scenario: exportedLesson.scenario, branches: branches))
+    #expect(manualPlayback.world.digest == session.world.digest, "\(source)")
+    let scriptedPlayback = Playback(
+      playing: Run(name: "mine", scenario: exportedLesson.scenario(of: run), branches: Branches(end: end)))
+    #expect(lines(scriptedPlayback.world) == lines(session.world), "\(source)")
   }
 }

@@ -1,12 +1,10 @@
-import Views
-import Systems
 import Engine
 import Lessons
 import Sampling
 import Sessions
 import Testing
 
-/// A learner's labels of pairs of events, and what proof makes of them.
+/// Tests goals in which the learner labels the causal order of pairs of events.
 @Suite struct LabelTests {
   static func text(_ labels: String) -> String {
     """
@@ -40,15 +38,15 @@ import Testing
 
     """
   }
+
   private static let right = """
     at 1s label n1 2 n1 3 before
     at 1s label n2 2 n1 2 after
     at 1s label n2 1 n1 2 concurrent
     """
 
-  @Test(.long) func `a solution that labels proves a goal about labels`() throws {
-    let (parsed, problems) = LessonText.parse(
-      Self.text(Self.right), systems: .netsplit, panels: PanelInfo.lessonNames)
+  @Test(.long) func `a solution with correct labels proves a goal about labels`() throws {
+    let (parsed, problems) = parseLesson(Self.text(Self.right))
     let lesson = try #require(parsed, "\(problems)")
     let findings = Proof.of(lesson)
     #expect(findings.allSatisfy { $0.holds }, "\(findings.map(\.text))")
@@ -62,14 +60,13 @@ import Testing
       ("n2 2 n1 2 after", "n2 90 n1 2 after", "but it refers to something that hasn't happened yet"),
       ("n2 1 n1 2 concurrent", "n1 3 n1 2 after", "three right labels"),
     ])
-  func `a wrong label, one too early and one pair twice do not prove it`(
+  func `wrong, premature and duplicate labels fail the proof`(
     _ old: String, _ new: String, _ failure: String
   ) throws {
     let text = Self.text(Self.right.replacing(old, with: new))
-    let lesson = try #require(
-      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
-    let failed = Proof.of(lesson).filter { !$0.holds }
-    #expect(failed.contains { $0.text.contains(failure) }, "\(failed.map(\.text))")
+    let lesson = try #require(parseLesson(text).lesson)
+    let failures = Proof.of(lesson).filter { !$0.holds }
+    #expect(failures.contains { $0.text.contains(failure) }, "\(failures.map(\.text))")
   }
 
   @Test(arguments: [
@@ -79,37 +76,37 @@ import Testing
     ("n1 0 n1 2 before", "expected the number of one of its events"),
     ("before", "expected the number of one of its events"),
   ])
-  func `a label that cannot be is named with its place`(_ label: String, _ message: String) throws {
+  func `a malformed label is reported with its location`(_ label: String, _ message: String) throws {
     let text = Self.text("at 1s label \(label)")
-    let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
+    let (lesson, problems) = parseLesson(text)
     #expect(lesson == nil)
     let problem = try #require(problems.first { $0.message.hasPrefix(message) }, "\(problems)")
     #expect(problem.line == 25 && problem.column > 6, "\(problem)")
   }
 
-  @Test func `each pair counts once, the last label counts, and a step begins without labels`() throws {
-    let lesson = try #require(
-      LessonText.parse(Self.text(Self.right), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+  @Test func `only the latest label for each pair counts, and restarting clears them`() throws {
+    let lesson = try #require(parseLesson(Self.text(Self.right)).lesson)
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: nil, in: &session)
-    func say(_ a: EventName, _ b: EventName, _ isRight: Bool) {
+
+    func label(_ a: EventName, _ b: EventName, _ isRight: Bool) {
       run.note(JudgedClaim(.label(EventLabel(a, b, .before)), isRight: isRight))
       run.note(verb: "label", in: &session)
     }
     let a = EventName("n1", 1)
     let b = EventName("n1", 2)
     let c = EventName("n2", 1)
-    say(a, b, false)
-    say(a, b, true)
-    say(b, a, true)
+    label(a, b, false)
+    label(a, b, true)
+    label(b, a, true)
     #expect(run.evidence.claims.map(\.isRight) == [true])
-    say(a, c, false)
-    say(b, c, true)
+    label(a, c, false)
+    label(b, c, true)
     #expect(run.evidence.claims.map(\.isRight) == [true, false, true] && run.stage == .open)
-    say(EventName("n1", 3), a, true)
-    #expect(run.stage == .open, "one label is wrong still")
-    say(c, a, true)
+    label(EventName("n1", 3), a, true)
+    #expect(run.stage == .open, "one label is still wrong")
+    label(c, a, true)
     #expect(run.stage == .done && run.reachedGoals == ["g1"])
     run.restart(in: &session)
     #expect(run.evidence.claims.isEmpty)

@@ -1,4 +1,3 @@
-import Views
 import Engine
 import Sampling
 import Sessions
@@ -8,36 +7,38 @@ import Testing
 @testable import Conditions
 @testable import Lessons
 
-/// Texts that a grammar makes, right and nearly right, for every language that a stranger's file is written
-/// in. None may end the program; each refusal names a place in the text. With the mutants of whole lessons
-/// there are more than 100,000.
+/// Fuzzes every language that an untrusted file can contain with valid and nearly valid input from a grammar.
+/// No input may crash the program, and every error must point to a location in the input.
 @Suite struct LanguageFuzzTests {
-  /// Texts from rules: a name in `<...>` stands for one of its alternatives.
+  /// A random text generator. In a rule, `<name>` expands to one of that name's alternatives.
   private struct Grammar {
     let rules: [String: [String]]
+
     func text(_ start: String, _ random: inout Random) -> String {
-      var out = ""
+      var output = ""
       var fuel = 60
-      grow(start, depth: 0, &fuel, &random, into: &out)
-      return out
+      grow(start, depth: 0, &fuel, &random, into: &output)
+      return output
     }
+
     private func grow(
-      _ name: String, depth: Int, _ fuel: inout Int, _ random: inout Random, into out: inout String
+      _ name: String, depth: Int, _ fuel: inout Int, _ random: inout Random, into output: inout String
     ) {
       fuel -= 1
-      let ways = rules[name] ?? [name]
-      // The first alternative is a leaf: what is deep or long ends with it.
-      let way = depth > 7 || fuel < 0 ? ways[0] : ways[random.pick(0..<ways.count)]
-      var rest = way[...]
+      let alternatives = rules[name] ?? [name]
+      // The first alternative is always a terminal, so use it when the text gets too deep or too long.
+      let alternative =
+        depth > 7 || fuel < 0 ? alternatives[0] : alternatives[random.pick(0..<alternatives.count)]
+      var rest = alternative[...]
       while let open = rest.firstIndex(of: "<"), let close = rest[open...].firstIndex(of: ">"),
         rules[String(rest[rest.index(after: open)..<close])] != nil
       {
-        out += rest[..<open]
+        output += rest[..<open]
         let inner = String(rest[rest.index(after: open)..<close])
-        grow(inner, depth: depth + 1, &fuel, &random, into: &out)
+        grow(inner, depth: depth + 1, &fuel, &random, into: &output)
         rest = rest[rest.index(after: close)...]
       }
-      out += rest
+      output += rest
     }
   }
 
@@ -90,33 +91,30 @@ import Testing
     "word": ["write", "cart", "rule", "alone", "election", "\"", "é", "\u{1}", "bo ok"],
   ])
 
-  /// Cuts, doubles or swaps a piece.
+  /// Deletes, duplicates, inserts or swaps a few characters.
   private static func damaged(_ text: String, _ random: inout Random) -> String {
-    var out = Array(text)
-    guard !out.isEmpty else { return text }
-    let place = random.pick(0..<out.count)
-    let length = min(random.pick(1...6), out.count - place)
+    var output = Array(text)
+    guard !output.isEmpty else { return text }
+    let offset = random.pick(0..<output.count)
+    let length = min(random.pick(1...6), output.count - offset)
     switch random.pick(0..<4) {
-    case 0: out.removeSubrange(place..<(place + length))
-    case 1: out.insert(contentsOf: out[place..<(place + length)], at: random.pick(0...out.count))
-    case 2: out.insert("()[]\"%>-|/#\\é\u{202E}\u{0} "[random.pick(0..<16)], at: place)
-    default: out.swapAt(place, random.pick(0..<out.count))
+    case 0: output.removeSubrange(offset..<(offset + length))
+    case 1: output.insert(contentsOf: output[offset..<(offset + length)], at: random.pick(0...output.count))
+    case 2: output.insert("()[]\"%>-|/#\\é\u{202E}\u{0} "[random.pick(0..<16)], at: offset)
+    default: output.swapAt(offset, random.pick(0..<output.count))
     }
-    return String(out)
+    return String(output)
   }
 
   private static func course() throws -> (lesson: Lesson, scope: ConditionScope, commands: CommandText) {
-    let lesson = try #require(
-      LessonText.parse(
-        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
-      ).lesson)
+    let lesson = try #require(parseLesson(try lessonText("05-consensus/25-split-brain")).lesson)
     let schema = lesson.scenario.system.schema
     let scope = ConditionScope(
       schema, roster: lesson.scenario.roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])
     return (lesson, scope, CommandText(roster: lesson.scenario.roster, schema: schema))
   }
 
-  @Test(.long) func everyConditionIsTakenOrRefusedAtAPlaceAndPrintsBack() throws {
+  @Test(.long) func `every condition either round-trips or is rejected with a location`() throws {
     let (_, scope, _) = try Self.course()
     var random = Random(seed: 6, stream: "conditions")
     var counts = (parsed: 0, checked: 0)
@@ -127,8 +125,8 @@ import Testing
         let expression = try ConditionText.parse(text, at: SourceLocation(1, 1))
         counts.parsed += 1
         let printed = expression.text
-        let again = try? ConditionText.parse(printed, at: SourceLocation(1, 1))
-        if again != expression { Issue.record("\(text) prints as \(printed), which is something else") }
+        let reparsed = try? ConditionText.parse(printed, at: SourceLocation(1, 1))
+        if reparsed != expression { Issue.record("\(text) prints as \(printed), which parses differently") }
         _ = try ConditionCheck.check(expression, in: scope)
         counts.checked += 1
       } catch {
@@ -140,10 +138,10 @@ import Testing
     #expect(counts.parsed > 25_000 && counts.checked > 2_500, "\(counts)")
   }
 
-  @Test(.long) func everyLineOfAScriptIsTakenOrRefusedAtAPlaceAndPrintsBack() throws {
+  @Test(.long) func `every script line either round-trips or is rejected with a location`() throws {
     let (_, _, commands) = try Self.course()
     var random = Random(seed: 6, stream: "scripts")
-    var taken = 0
+    var acceptedCount = 0
     for index in 0..<45_000 {
       var text = Self.scripts.text("line", &random)
       if index % 4 == 0 { text = Self.damaged(text, &random) }
@@ -152,65 +150,67 @@ import Testing
         try reader.read(text, line: 1)
         for timed in try reader.finish().commands.prefix(2) {
           let printed = commands.print(timed.content)
-          let again = try? commands.parse(printed, at: 1, column: 1)
-          if again != timed.content { Issue.record("\(text) prints as \(printed), which is something else") }
+          let reparsed = try? commands.parse(printed, at: 1, column: 1)
+          if reparsed != timed.content {
+            Issue.record("\(text) prints as \(printed), which parses differently")
+          }
         }
-        taken += 1
+        acceptedCount += 1
       } catch {
         if error.line != 1 || !(1...(text.count + 1)).contains(error.column) || error.message.isEmpty {
           Issue.record("\(text): \(error)")
         }
       }
     }
-    #expect(taken > 8_000, "\(taken)")
+    #expect(acceptedCount > 8_000, "\(acceptedCount)")
   }
 
-  @Test(.long) func everyRecordingIsTakenOrRefusedAtAPlace() throws {
+  @Test(.long) func `every recording either round-trips or is rejected with a location`() throws {
     let (lesson, _, _) = try Self.course()
     var random = Random(seed: 6, stream: "recordings")
     let run = Run(
       name: "main", scenario: lesson.scenario, branches: Branches(commands: [], end: Position(.zero)))
-    let head = [RecordingText.header] + RecordingText.lines(of: run)
-    var taken = 0
+    let header = [RecordingText.header] + RecordingText.lines(of: run)
+    var acceptedCount = 0
     for _ in 0..<2_500 {
-      var lines = head
+      var lines = header
       for _ in 0..<random.pick(0...6) {
-        let extra = [
+        let directives = [
           "undo", "redo", "12s reached", "12s end digest=9f3c61d2a07be845", "bookmark a", "run b from main",
           "lesson split-brain step break", "run c", "4s bookmark b",
         ]
         let line =
           random.chance(ppm: 500_000)
-          ? Self.scripts.text("line", &random) : extra[random.pick(0..<extra.count)]
+          ? Self.scripts.text("line", &random) : directives[random.pick(0..<directives.count)]
         lines.insert(line, at: random.pick(1...lines.count))
       }
       var text = lines.joined(separator: "\n") + "\n"
       if random.chance(ppm: 500_000) { text = Self.damaged(text, &random) }
       do {
         let result = try RecordingText.read(text, systems: .netsplit)
-        taken += 1
+        acceptedCount += 1
         for run in result.recording.runs.prefix(1) {
           let printed = ([RecordingText.header] + RecordingText.lines(of: run)).joined(separator: "\n") + "\n"
-          let again = try? RecordingText.read(printed, systems: .netsplit).recording.runs.last
-          if again?.commands != run.commands { Issue.record("\(text) prints as \(printed)") }
+          let reparsed = try? RecordingText.read(printed, systems: .netsplit).recording.runs.last
+          if reparsed?.commands != run.commands { Issue.record("\(text) prints as \(printed)") }
         }
       } catch {
-        let count = text.utf8.count { $0 == 0x0A } + 1
-        if !(1...(count + 1)).contains(error.line) || error.column < 1 || error.message.isEmpty {
+        let lineCount = text.utf8.count { $0 == 0x0A } + 1
+        if !(1...(lineCount + 1)).contains(error.line) || error.column < 1 || error.message.isEmpty {
           Issue.record("\(text): \(error)")
         }
       }
     }
-    #expect(taken > 100, "\(taken)")
+    #expect(acceptedCount > 100, "\(acceptedCount)")
   }
 
-  @Test(.long) func everyLessonOfTheGrammarIsTakenOrRefusedAtAPlace() throws {
+  @Test(.long) func `every generated lesson is either accepted or rejected with a location`() throws {
     var random = Random(seed: 6, stream: "lessons")
-    let head = "---\nid: x\ntitle: X\nchapter: 1\nminutes: 5\n---\n\n## a · A\nSome words.\n"
+    let header = "---\nid: x\ntitle: X\nchapter: 1\nminutes: 5\n---\n\n## a · A\nSome words.\n"
     let scenario = "```scenario\nsystem heartbeat-failover\nnodes n1 n2 n3\nclient west near n1\n```\n"
-    var taken = 0
+    var acceptedCount = 0
     for _ in 0..<1_000 {
-      var text = head + scenario
+      var text = header + scenario
       for number in 0..<random.pick(1...5) {
         let fence = FenceKind.all[random.pick(1..<FenceKind.all.count)]
         let name = ["g\(number)", "p\(number)", "alone", ""][random.pick(0..<4)]
@@ -221,18 +221,18 @@ import Testing
         }
         text += "```\(form)\n\(body.joined(separator: "\n"))\n```\n"
       }
-      let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
+      let (lesson, problems) = parseLesson(text)
       #expect((lesson == nil) == !problems.isEmpty)
-      taken += lesson == nil ? 0 : 1
-      let lines = text.utf8.count { $0 == 0x0A } + 1
-      for problem in problems where !(1...lines).contains(problem.line) || problem.column < 1 {
+      acceptedCount += lesson == nil ? 0 : 1
+      let lineCount = text.utf8.count { $0 == 0x0A } + 1
+      for problem in problems where !(1...lineCount).contains(problem.line) || problem.column < 1 {
         Issue.record("\(problem) in\n\(text)")
       }
     }
-    #expect(taken > 20, "\(taken)")
+    #expect(acceptedCount > 20, "\(acceptedCount)")
   }
 }
 
 extension String {
-  fileprivate subscript(_ place: Int) -> Character { self[index(startIndex, offsetBy: place)] }
+  fileprivate subscript(_ offset: Int) -> Character { self[index(startIndex, offsetBy: offset)] }
 }

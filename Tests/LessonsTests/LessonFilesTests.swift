@@ -1,4 +1,3 @@
-import Views
 import Conditions
 import Engine
 import Foundation
@@ -7,13 +6,21 @@ import Sampling
 import Sessions
 import Systems
 import Testing
+import Views
 import Wording
 
-/// The lessons of the project, found from this file's own place.
+/// The repository's `lessons` folder, located relative to this file.
 private let lessonFolder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
   .deletingLastPathComponent().appending(path: "lessons")
+
+/// Reads a course lesson, given its path within `lessons` and without the extension.
 func lessonText(_ path: String) throws -> String {
   try String(contentsOf: lessonFolder.appending(path: "\(path).lesson.md"), encoding: .utf8)
+}
+
+/// Parses a lesson with the built-in systems and panels.
+func parseLesson(_ text: String) -> (lesson: Lesson?, problems: [Diagnostic]) {
+  LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
 }
 
 /// The number of the first line that contains `part`, or 0 if no line does.
@@ -23,12 +30,12 @@ func lineNumber(containing part: String, in text: String) -> Int {
   return index + 1
 }
 
-/// Every lesson of the course, in its order.
+/// The paths of all the course's lessons, in order.
 let allLessonPaths: [String] = {
   let files = FileManager.default.subpaths(atPath: lessonFolder.path()) ?? []
   return files.filter { $0.hasSuffix(".lesson.md") }.map { String($0.dropLast(".lesson.md".count)) }.sorted()
 }()
-/// Those that the tests prove and mutate; `netsplit prove lessons/*/*.lesson.md` proves all.
+/// The few lessons that these tests prove and mutate. `netsplit prove lessons/*/*.lesson.md` proves them all.
 let lessonPaths = [
   "01-networks-and-messages/01-what-is-a-distributed-system",
   "01-networks-and-messages/02-unreliable-networks", "05-consensus/25-split-brain",
@@ -41,31 +48,28 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
 
 @Suite struct LessonFilesTests {
   @Test(.long, arguments: allLessonPaths)
-  func everyLessonIsSound(_ path: String) throws {
-    let (lesson, problems) = LessonText.parse(
-      try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames)
+  func `every lesson parses without errors`(_ path: String) throws {
+    let (lesson, problems) = parseLesson(try lessonText(path))
     #expect(problems.map(\.description) == [])
     #expect(lesson != nil)
   }
 
-  /// A pause sentence fits the status line, which wraps, in every language.
-  @Test func everySentenceOfAWatchFitsTheStatusLine() throws {
+  /// This covers translations too. The limit allows for the status line wrapping.
+  @Test func `every watch message fits in the status line`() throws {
     let files = FileManager.default.subpaths(atPath: lessonFolder.path()) ?? []
     for file in files where file.hasSuffix(".md") {
       let text = try String(contentsOf: lessonFolder.appending(path: file), encoding: .utf8)
       for line in text.split(separator: "\n") {
         guard let start = line.range(of: "-> pause \"") else { continue }
-        let sentence = line[start.upperBound...].dropLast()
-        #expect(sentence.count <= 120, "\(file): \(sentence)")
+        let message = line[start.upperBound...].dropLast()
+        #expect(message.count <= 120, "\(file): \(message)")
       }
     }
   }
 
-  /// Goals are open at first and reached by their solutions, answer keys are right, watches fire.
   @Test(.long, arguments: lessonPaths)
-  func everyLessonProves(_ path: String) throws {
-    let lesson = try #require(
-      LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+  func `the sample lessons prove, with findings for every goal and prediction`(_ path: String) throws {
+    let lesson = try #require(parseLesson(try lessonText(path)).lesson)
     let findings = Proof.of(lesson, seeds: 0..<10)
     #expect(findings.filter { !$0.holds }.map(\.text) == [])
     let goals = lesson.steps.flatMap(\.blocks).compactMap { block -> String? in
@@ -79,7 +83,6 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
     }
   }
 
-  /// One way to each stretch: what a lesson asks for can be done.
   @Test(arguments: [
     (
       "01-networks-and-messages/01-what-is-a-distributed-system",
@@ -99,24 +102,23 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
       ["3s link n1-n2 3s", "3700ms op west write cart \"book\"", "3800ms heal"]
     ),
   ])
-  func everyStretchCanBeReached(_ path: String, _ lines: [String]) throws {
-    let lesson = try #require(
-      LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+  func `each stretch goal is reached by a known script`(_ path: String, _ lines: [String]) throws {
+    let lesson = try #require(parseLesson(try lessonText(path)).lesson)
     let schema = lesson.scenario.system.schema
     let script = try ScriptText.read(
       lines + ["until 15s"], text: CommandText(roster: lesson.scenario.roster, schema: schema))
-    let stretch = lesson.steps.flatMap(\.blocks).compactMap { block -> Goal? in
+    let goals = lesson.steps.flatMap(\.blocks).compactMap { block -> Goal? in
       if case .stretch(let goal) = block.content { return goal }
       // The idempotency lesson's hardest task is a regular goal.
       if case .goal(let goal) = block.content, goal.id == "between" { return goal }
       return nil
     }
-    let conditions = try #require(stretch.first).parts.map(\.condition)
-    let end = Playback(
+    let conditions = try #require(goals.first).parts.map(\.condition)
+    let playback = Playback(
       playing: makeRun("stretch", lesson, script), observer: FollowedConditions(conditions))
-    let followed = try #require(end.observer as? FollowedConditions)
-    for evaluator in followed.evaluators {
-      #expect(evaluator.holds(in: end.world), "\(evaluator.condition.text)")
+    let observer = try #require(playback.observer as? FollowedConditions)
+    for evaluator in observer.evaluators {
+      #expect(evaluator.holds(in: playback.world), "\(evaluator.condition.text)")
     }
   }
 }

@@ -1,7 +1,5 @@
-import Views
 import Engine
 import Sessions
-import Systems
 import Testing
 
 @testable import Lessons
@@ -39,7 +37,7 @@ import Testing
       ```
       \(steps)
       """
-    return LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
+    return parseLesson(text)
   }
 
   private func words(_ count: Int) -> String { String(repeating: "word ", count: count) }
@@ -60,12 +58,14 @@ import Testing
   }
 
   @Test func `the word limit applies to each page, but not to the recap`() {
-    let full = words(LessonLimits.words)
-    #expect(parse("\(full)\n## next · Next\n\(full)\n## recap · Recap\n\(full)\n\n\(full)").problems == [])
-    #expect(parse("\(full)\n\nmore").problems.map(\.line) == [15])
+    let fullPage = words(LessonLimits.words)
+    #expect(
+      parse("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)").problems
+        == [])
+    #expect(parse("\(fullPage)\n\nmore").problems.map(\.line) == [15])
   }
 
-  @Test func `check asks for a recap, and for every concept to be mentioned`() throws {
+  @Test func `advice asks for a recap and for every concept to be mentioned`() throws {
     #expect(try #require(parse("Hello.").lesson).advice.count == 1)
     #expect(try #require(parse(Self.recap, concepts: "Messages get lost").lesson).advice == [])
     let advice = try #require(parse(Self.recap, concepts: "lost, quorum").lesson).advice

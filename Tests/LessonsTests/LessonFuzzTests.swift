@@ -1,10 +1,9 @@
-import Views
-import Systems
 import Engine
 import Lessons
 import Sampling
 import Testing
 
+/// Fuzzes the lesson parser with randomly edited copies of real lessons.
 @Suite struct LessonFuzzTests {
   private static let junk = [
     "(", ")", "\"", "```", "---", "## x · Y", "->", "{", "}", "**", "- [x]", "1e999", "not ", "in_run(", "%",
@@ -14,40 +13,44 @@ import Testing
   ]
 
   private static func mutant(of text: [Character], _ random: inout Random) -> String {
-    var out = text
+    var characters = text
     for _ in 0..<random.pick(1...3) {
-      let place = random.pick(0..<max(1, out.count))
-      let length = min(random.pick(0...12), out.count - place)
+      let offset = random.pick(0..<max(1, characters.count))
+      let length = min(random.pick(0...12), characters.count - offset)
       switch random.pick(0..<5) {
-      case 0: out.removeSubrange(place..<(place + length))
-      case 1: out.insert(contentsOf: Array(junk[random.pick(0..<junk.count)]), at: place)
-      case 2: out.insert(contentsOf: Array(out[place..<(place + length)]), at: random.pick(0...out.count))
-      case 3: out = Array(out[..<place])
+      case 0: characters.removeSubrange(offset..<(offset + length))
+      case 1: characters.insert(contentsOf: Array(junk[random.pick(0..<junk.count)]), at: offset)
+      case 2:
+        characters.insert(
+          contentsOf: Array(characters[offset..<(offset + length)]), at: random.pick(0...characters.count))
+      case 3: characters = Array(characters[..<offset])
       default:
-        let other = random.pick(0..<max(1, out.count))
-        if place < out.count, other < out.count { out.swapAt(place, other) }
+        let otherOffset = random.pick(0..<max(1, characters.count))
+        if offset < characters.count, otherOffset < characters.count {
+          characters.swapAt(offset, otherOffset)
+        }
       }
     }
-    return String(out)
+    return String(characters)
   }
 
   @Test(.long, arguments: lessonPaths)
-  func noMutantOfALessonEndsTheProgram(_ path: String) throws {
+  func `mutated lessons never crash the parser`(_ path: String) throws {
     let text = Array(try lessonText(path))
     var random = Random(seed: 2_026, stream: path)
-    var refused = 0
+    var rejectedCount = 0
     let count = isSweep ? 1_000 : 200
     for _ in 0..<count {
       let mutant = Self.mutant(of: text, &random)
-      let (lesson, problems) = LessonText.parse(mutant, systems: .netsplit, panels: PanelInfo.lessonNames)
+      let (lesson, problems) = parseLesson(mutant)
       #expect((lesson == nil) == !problems.isEmpty)
-      refused += problems.isEmpty ? 0 : 1
-      let lines = mutant.utf8.count { $0 == 0x0A } + 1
+      rejectedCount += problems.isEmpty ? 0 : 1
+      let lineCount = mutant.utf8.count { $0 == 0x0A } + 1
       for problem in problems {
-        #expect((1...(lines + 1)).contains(problem.line) && problem.column >= 1, "\(problem)")
+        #expect((1...(lineCount + 1)).contains(problem.line) && problem.column >= 1, "\(problem)")
         #expect(!problem.message.isEmpty && !problem.message.contains("\u{202E}"))
       }
     }
-    #expect(refused > count * 3 / 10)
+    #expect(rejectedCount > count * 3 / 10)
   }
 }

@@ -7,7 +7,7 @@ import Testing
 @testable import Lessons
 
 @Suite struct LinearizableConditionTests {
-  /// Conditions that are followed through a run of an heir that takes over on its own opinion.
+  /// Plays a script against `heartbeat-failover` and returns the final value of each condition.
   private func values(_ texts: [String], _ lines: [String]) throws -> [Value] {
     let schema = try Catalog.netsplit.entry(named: "heartbeat-failover").schema
     let roster = Roster(nodes: schema.description.nodes, clients: schema.description.clients)
@@ -23,14 +23,14 @@ import Testing
         in: ConditionScope(schema, roster: roster))
     }
     let playback = Playback(playing: run, observer: FollowedConditions(conditions))
-    let followed = try #require(playback.observer as? FollowedConditions)
-    for (evaluator, condition) in zip(followed.evaluators, conditions) {
-      // One who has not followed the run looks through all of it.
+    let observer = try #require(playback.observer as? FollowedConditions)
+    for (evaluator, condition) in zip(observer.evaluators, conditions) {
+      // An evaluator that didn't observe the run must get the same result by scanning the whole history.
       #expect(
         Evaluator(condition).value(in: playback.world) == evaluator.value(in: playback.world)
           || condition.text.contains("ever"))
     }
-    return followed.evaluators.map { $0.value(in: playback.world) }
+    return observer.evaluators.map { $0.value(in: playback.world) }
   }
 
   private let split = [
@@ -38,7 +38,7 @@ import Testing
     "4s op west write hat red",
   ]
 
-  @Test func aReadThatMissesAnAcknowledgedWriteMakesItsKeyNotLinearizable() throws {
+  @Test func `a read that misses an acknowledged write makes its key non-linearizable`() throws {
     #expect(
       try values(
         [
@@ -47,7 +47,8 @@ import Testing
         ], split + ["5s op east read cart", "until 6s"])
         == [.bool(false), .bool(true), .bool(true), .bool(true), .bool(true)])
   }
-  @Test func itIsLinearizableAsLongAsNobodyHasSeenOtherwise() throws {
+
+  @Test func `a history stays linearizable until a read exposes the conflict`() throws {
     #expect(try values(["linearizable(\"cart\")"], split + ["until 6s"]) == [.bool(true)])
   }
 }

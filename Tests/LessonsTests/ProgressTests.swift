@@ -17,7 +17,7 @@ import Testing
     return progress
   }
 
-  @Test func whatIsWrittenReadsBackAsTheSame() throws {
+  @Test func `progress round-trips through its file format`() throws {
     #expect(
       Self.some.text == """
         netsplit progress 2
@@ -32,15 +32,15 @@ import Testing
     #expect(try Progress(parsing: Progress().text).isEmpty)
   }
 
-  @Test func hintsMakeItTheThirdFormAndOfTwoMachinesTheLargerCountStands() throws {
+  @Test func `hint counts require version 3, and merging doesn't add them up`() throws {
     var progress = Self.some
     for lesson in ["split-brain", "two-generals", "split-brain"] { progress.apply(.hint(lesson)) }
     #expect(
       progress.text.hasPrefix("netsplit progress 3\n") && progress.text.contains("\nhints split-brain 2\n"))
-    let read = try Progress(parsing: progress.text)
-    #expect(read == progress && read.hints.map(\.count) == [2, 1])
-    progress.merge(read)
-    #expect(progress == read)
+    let parsed = try Progress(parsing: progress.text)
+    #expect(parsed == progress && parsed.hints.map(\.count) == [2, 1])
+    progress.merge(parsed)
+    #expect(progress == parsed)
     #expect(throws: Diagnostic.self) { try Progress(parsing: "netsplit progress 3\nhints a 0\n") }
     #expect(throws: Diagnostic.self) { try Progress(parsing: "netsplit progress 3\nhints a\n") }
   }
@@ -51,22 +51,22 @@ import Testing
     progress.apply(.goal("s1", lesson: "two-generals"))
     #expect(progress.text.hasPrefix("netsplit progress 4\n"))
     #expect(progress.text.contains("\ngoal two-generals s1\n"))
-    var read = try Progress(parsing: progress.text)
-    #expect(read == progress && read.goals(in: "two-generals") == ["s1"])
-    read.merge(progress)
-    #expect(read == progress)
-    read.apply(.finish("two-generals"))
-    #expect(read.goals(in: "two-generals") == [] && !read.text.contains("goal"))
+    var parsed = try Progress(parsing: progress.text)
+    #expect(parsed == progress && parsed.goals(in: "two-generals") == ["s1"])
+    parsed.merge(progress)
+    #expect(parsed == progress)
+    parsed.apply(.finish("two-generals"))
+    #expect(parsed.goals(in: "two-generals") == [] && !parsed.text.contains("goal"))
   }
 
-  @Test func whatAnOlderProgramWroteIsReadAndWrittenAnew() throws {
+  @Test func `a version 1 file is read and then saved as version 2`() throws {
     let old = "netsplit progress 1\ndone a\nat a hook\nanswer a p1 3 sure 2 right\n"
     let progress = try Progress(parsing: old)
     #expect(progress.state(of: "a") == .done && progress.answers.map(\.occasion) == [nil])
     #expect(progress.text == old.replacing("progress 1", with: "progress 2"))
   }
 
-  /// Progress as months of lessons and reviews leave it, from a seed.
+  /// Returns random progress, as months of lessons and reviews might leave it.
   static func drawn(_ seed: UInt64, changes: Int = 200) -> Progress {
     var random = Random(seed: seed, stream: "progress")
     func pick(_ words: [String]) -> String { words[Int(random.below(Int64(words.count)))] }
@@ -82,7 +82,7 @@ import Testing
         let kind = kinds[Int(random.below(Int64(kinds.count)))]
         let occasion = Progress.Occasion(
           kind, day: 20_000 + day / 3, finished: progress.finished(besides: lesson))
-        // The first answers were written by an older program.
+        // The earliest answers simulate version 1, which had no occasions.
         let isOld = day < 6
         progress.apply(
           .answer(
@@ -95,37 +95,38 @@ import Testing
     return progress
   }
 
-  @Test(arguments: 1...50 as ClosedRange<UInt64>) func progressReadsBackAndMergesWithItself(
+  @Test(arguments: 1...50 as ClosedRange<UInt64>)
+  func `random progress round-trips, and merging it with itself changes nothing`(
     _ seed: UInt64
   ) throws {
     var progress = Self.drawn(seed)
-    let read = try Progress(parsing: progress.text)
-    #expect(read == progress, "seed \(seed)")
-    progress.merge(read)
-    #expect(progress == read, "seed \(seed)")
+    let parsed = try Progress(parsing: progress.text)
+    #expect(parsed == progress, "seed \(seed)")
+    progress.merge(parsed)
+    #expect(progress == parsed, "seed \(seed)")
   }
 
   @Test(.long, arguments: 1...50 as ClosedRange<UInt64>)
-  func twoMachinesHaveTheSameAnswersAfterMerging(_ seed: UInt64) {
+  func `two machines have the same answers after merging both ways`(_ seed: UInt64) {
     let common = Self.drawn(seed, changes: 40)
-    var here = common
-    var there = common
-    here.merge(Self.drawn(seed + 1000, changes: 30))
-    there.merge(Self.drawn(seed + 2000, changes: 30))
-    var both = here
-    var other = there
-    both.merge(there)
-    other.merge(here)
-    func lines(_ progress: Progress) -> [String] { progress.answers.map { "\($0)" }.sorted() }
-    #expect(lines(both) == lines(other), "seed \(seed)")
-    for lesson in both.lessons where common.state(of: lesson) == .done {
-      #expect(both.state(of: lesson) == .done, "seed \(seed), \(lesson)")
+    var laptop = common
+    var desktop = common
+    laptop.merge(Self.drawn(seed + 1000, changes: 30))
+    desktop.merge(Self.drawn(seed + 2000, changes: 30))
+    var mergedOnLaptop = laptop
+    var mergedOnDesktop = desktop
+    mergedOnLaptop.merge(desktop)
+    mergedOnDesktop.merge(laptop)
+    func sortedAnswers(_ progress: Progress) -> [String] { progress.answers.map { "\($0)" }.sorted() }
+    #expect(sortedAnswers(mergedOnLaptop) == sortedAnswers(mergedOnDesktop), "seed \(seed)")
+    for lesson in mergedOnLaptop.lessons where common.state(of: lesson) == .done {
+      #expect(mergedOnLaptop.state(of: lesson) == .done, "seed \(seed), \(lesson)")
     }
-    let days = both.answers.compactMap { $0.occasion?.day }
+    let days = mergedOnLaptop.answers.compactMap { $0.occasion?.day }
     #expect(days == days.sorted(), "seed \(seed)")
   }
 
-  @Test func aLessonGoesOnWithItsOwnLastAnswersAndNotWithThoseOfTheReview() {
+  @Test func `a lesson resumes with its latest answers, ignoring those from reviews`() {
     var progress = Self.some
     progress.note(
       .init(
@@ -137,7 +138,7 @@ import Testing
     #expect(progress.answers.count == 4)
   }
 
-  @Test func aLessonIsUntouchedThenAtAStepThenDone() throws {
+  @Test func `a lesson goes from not started to in progress to done`() throws {
     var progress = Progress()
     #expect(progress.state(of: "a") == .untouched)
     progress.reach(step: "hook", of: "a")
@@ -151,23 +152,23 @@ import Testing
     #expect(progress.isEmpty)
   }
 
-  @Test func mergingKeepsWhatIsDoneAndTakesWhatTheOtherKnows() {
-    var mine = Self.some
+  @Test func `merging keeps finished lessons and adds the other side's progress`() {
+    var progress = Self.some
     var other = Progress()
     other.reach(step: "hook", of: "what-is-a-distributed-system")
     other.finish("split-brain")
     other.reach(step: "act", of: "two-generals")
     other.note(.init(lesson: "split-brain", question: "why", option: 2, sure: 1, isRight: true))
-    mine.merge(other)
-    #expect(mine.lessons == ["what-is-a-distributed-system", "split-brain", "two-generals"])
+    progress.merge(other)
+    #expect(progress.lessons == ["what-is-a-distributed-system", "split-brain", "two-generals"])
     #expect(
-      mine.state(of: "what-is-a-distributed-system") == .done
-        && mine.step(in: "what-is-a-distributed-system") == "hook")
-    #expect(mine.state(of: "split-brain") == .done && mine.step(in: "split-brain") == nil)
-    #expect(mine.answers.map(\.option) == [3, 2, 1])
-    let once = mine
-    mine.merge(mine)
-    #expect(mine == once)
+      progress.state(of: "what-is-a-distributed-system") == .done
+        && progress.step(in: "what-is-a-distributed-system") == "hook")
+    #expect(progress.state(of: "split-brain") == .done && progress.step(in: "split-brain") == nil)
+    #expect(progress.answers.map(\.option) == [3, 2, 1])
+    let afterFirstMerge = progress
+    progress.merge(progress)
+    #expect(progress == afterFirstMerge)
   }
 
   @Test(arguments: [
@@ -210,58 +211,60 @@ import Testing
     ("netsplit progress 1\ndone \u{1B}[2J\n", "2:6"),
     ("\u{0}\u{0}\u{0}\n", "1:1"),
   ])
-  func damageIsNamedWithItsPlace(_ text: String, _ expected: String) {
+  func `a corrupt file is reported with its location`(_ text: String, _ expected: String) {
     do {
       let progress = try Progress(parsing: text)
-      Issue.record("read as \(progress.text)")
+      Issue.record("unexpectedly parsed as \(progress.text)")
     } catch {
       #expect(error.description.hasPrefix(expected), "\(error)")
       #expect(!error.description.unicodeScalars.contains { $0.value < 32 })
     }
   }
 
-  /// A text with some of its bytes changed, left out, doubled or swapped with others.
+  /// Returns the text with a few bytes changed, deleted, duplicated or swapped.
   private static func mutated(_ text: String, _ random: inout Random) -> String {
     var bytes = Array(text.utf8)
     for _ in 0...random.below(3) where !bytes.isEmpty {
-      let place = Int(random.below(Int64(bytes.count)))
-      let other = Int(random.below(Int64(bytes.count)))
+      let offset = Int(random.below(Int64(bytes.count)))
+      let otherOffset = Int(random.below(Int64(bytes.count)))
       switch random.below(5) {
-      case 0: bytes[place] = UInt8(random.below(256))
-      case 1: bytes.remove(at: place)
-      case 2: bytes.insert(contentsOf: bytes[min(place, other)...max(place, other)].prefix(40), at: place)
-      case 3: bytes.swapAt(place, other)
-      default: bytes[place] = Array("019 \n-\"|#".utf8)[Int(random.below(9))]
+      case 0: bytes[offset] = UInt8(random.below(256))
+      case 1: bytes.remove(at: offset)
+      case 2:
+        bytes.insert(
+          contentsOf: bytes[min(offset, otherOffset)...max(offset, otherOffset)].prefix(40), at: offset)
+      case 3: bytes.swapAt(offset, otherOffset)
+      default: bytes[offset] = Array("019 \n-\"|#".utf8)[Int(random.below(9))]
       }
     }
     return String(decoding: bytes, as: UTF8.self)
   }
 
   @Test(.long, arguments: 1...10 as ClosedRange<UInt64>)
-  func aDamagedTextIsReadOrRefusedByItsPlace(_ seed: UInt64) {
+  func `a mutated file either round-trips or is rejected with a location`(_ seed: UInt64) {
     var random = Random(seed: seed, stream: "damage")
     let text = Self.drawn(seed, changes: 12).text
-    var refused = 0
+    var rejectedCount = 0
     for index in 0..<500 {
-      let damaged = Self.mutated(text, &random)
+      let mutant = Self.mutated(text, &random)
       do {
-        let progress = try Progress(parsing: damaged)
-        #expect((try? Progress(parsing: progress.text)) == progress, "seed \(seed), \(index): \(damaged)")
+        let progress = try Progress(parsing: mutant)
+        #expect((try? Progress(parsing: progress.text)) == progress, "seed \(seed), \(index): \(mutant)")
       } catch {
-        refused += 1
-        let lines = damaged.utf8.count { $0 == 0x0A } + 1
-        #expect((1...lines).contains(error.line) && error.column >= 1, "seed \(seed), \(index): \(error)")
+        rejectedCount += 1
+        let lineCount = mutant.utf8.count { $0 == 0x0A } + 1
+        #expect((1...lineCount).contains(error.line) && error.column >= 1, "seed \(seed), \(index): \(error)")
       }
     }
-    #expect((100..<500).contains(refused), "\(refused)")
+    #expect((100..<500).contains(rejectedCount), "\(rejectedCount)")
   }
 
-  @Test func aTextThatIsCutAnywhereNeverTraps() {
+  @Test func `a truncated file parses only if it ends at a line break`() {
     let text = Self.some.text
     for count in 0..<text.count {
-      let cut = String(text.prefix(count))
-      let isWhole = (try? Progress(parsing: cut)) != nil
-      #expect(isWhole == (cut.hasSuffix("\n") && count > 0), "\(count)")
+      let prefix = String(text.prefix(count))
+      let didParse = (try? Progress(parsing: prefix)) != nil
+      #expect(didParse == (prefix.hasSuffix("\n") && count > 0), "\(count)")
     }
   }
 }

@@ -1,17 +1,17 @@
-import Views
-import Systems
 import Engine
 import Lessons
 import Sampling
 import Testing
 
-/// Lessons that were sound until somebody changed one thing: the proof names that thing and nothing else.
+/// Plants one mistake at a time in valid lessons, and checks that the proof reports exactly that mistake.
 @Suite struct ProofTests {
+  /// A valid lesson with a deliberate mistake.
   struct Mutant: Sendable, CustomTestStringConvertible {
     let name: String
     let path: String
+    /// Pairs of old and new text.
     let changes: [(String, String)]
-    /// What fails: the text of each finding begins and ends like this. "…" stands for any label.
+    /// The prefix and suffix of each expected failure. In a prefix, "…" matches any label.
     let failures: [(String, String)]
     var testDescription: String { name }
   }
@@ -30,7 +30,7 @@ import Testing
 
   static let mutants: [Mutant] = [
     Mutant(
-      name: "another option is called right", path: network,
+      name: "the wrong option is marked correct", path: network,
       changes: [
         ("- [ ] 1 2 3 4 5\n      why:", "- [x] 1 2 3 4 5\n      why:"),
         ("- [x] 1 3 2 4 5\n      why:", "- [ ] 1 3 2 4 5\n      why:"),
@@ -40,7 +40,7 @@ import Testing
         ("predict p1, \"1 3 2 4 5\": marked wrong, but it is true", "n2.received) is [1, 3, 2, 4, 5]"),
       ]),
     Mutant(
-      name: "a truth says something else", path: split,
+      name: "a truth condition is false", path: split,
       changes: [("count(lost_acked) == 1 and any(", "count(lost_acked) == 2 and any(")],
       failures: [
         (
@@ -53,7 +53,7 @@ import Testing
       changes: [(": n2.received == [1, 3, 2, 2, 5]", ": not (n2.received contains 1)")],
       failures: [("goal g1: is already reached at the start, before the learner acts", "")]),
     Mutant(
-      name: "a goal holds in the run that the step begins in", path: hello,
+      name: "a goal holds in the run that the step inherits", path: hello,
       changes: [
         ("reset: mine\n", ""),
         (
@@ -83,7 +83,7 @@ import Testing
         )
       ]),
     Mutant(
-      name: "the solution does not look through fog", path: hello,
+      name: "the solution skips the node view", path: hello,
       changes: [("at 1500ms node-view n3\n", "")],
       failures: [
         (
@@ -96,7 +96,7 @@ import Testing
       changes: [("allow: hold release duplicate drop", "allow: hold release duplicate")],
       failures: [("goal g1: its solution uses drop, which the step does not allow", "")]),
     Mutant(
-      name: "a command of the solution is refused", path: network,
+      name: "a command in the solution is refused", path: network,
       changes: [("at 360ms duplicate", "at 355ms release n1>n2 number#2\nat 360ms duplicate")],
       failures: [
         (
@@ -104,7 +104,7 @@ import Testing
         )
       ]),
     Mutant(
-      name: "a command of a run does nothing", path: network,
+      name: "a command in a run has no effect", path: network,
       changes: [("number#2\nuntil 1s", "number#2\nat 900ms drop n1>n2 number#1\nuntil 1s")],
       failures: [
         (
@@ -113,11 +113,11 @@ import Testing
         )
       ]),
     Mutant(
-      name: "a watch waits for what never comes", path: network,
+      name: "a watch never fires", path: network,
       changes: [("contains 3 and not", "contains 9 and not")],
       failures: [("watch, \"overtaken\": never fires in a run of its step", "")]),
     Mutant(
-      name: "a contrast gives a command that is refused", path: network,
+      name: "a contrast's command is refused", path: network,
       changes: [("with link n1>n2 100ms jitter 90ms loss 20% dup 20%", "with restart n1")],
       failures: [
         ("contrast rough: n1 is up: only a crashed node can be restarted", ""),
@@ -144,61 +144,58 @@ import Testing
       ],
       failures: [("goal g1: its solution takes 70s, but the lesson says minutes: 1", "")]),
     Mutant(
-      name: "a stretch is reached by doing nothing", path: network,
+      name: "a stretch goal is reached by doing nothing", path: network,
       changes: [("n2.received == [1, 2, 3, 2, 3, 4, 5]", "no(messages)")],
       failures: [("stretch tcp: is already reached at the start", "")]),
   ]
 
   @Test(.long, arguments: mutants)
-  func aPlantedFaultIsFoundAndNothingElse(_ mutant: Mutant) throws {
+  func `a planted mistake is the only failure`(_ mutant: Mutant) throws {
     var text = try lessonText(mutant.path)
     for (old, new) in mutant.changes {
       try #require(text.ranges(of: old).count == 1, "\(old)")
       text = text.replacing(old, with: new)
     }
-    let (parsed, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
+    let (parsed, problems) = parseLesson(text)
     let lesson = try #require(parsed, "\(problems)")
-    let failed = Proof.of(lesson, seeds: 0..<2).filter { !$0.holds }
-    #expect(failed.count == mutant.failures.count, "\(failed.map(\.text))")
-    for (finding, expected) in zip(failed, mutant.failures) {
-      var shown = finding.text
-      if expected.0.contains("…"), let start = shown.firstRange(of: ", \""),
-        let end = shown.firstRange(of: "\": ")
+    let failures = Proof.of(lesson, seeds: 0..<2).filter { !$0.holds }
+    #expect(failures.count == mutant.failures.count, "\(failures.map(\.text))")
+    for (finding, (prefix, suffix)) in zip(failures, mutant.failures) {
+      var maskedText = finding.text
+      if prefix.contains("…"), let start = maskedText.firstRange(of: ", \""),
+        let end = maskedText.firstRange(of: "\": ")
       {
-        shown.replaceSubrange(start.upperBound..<end.lowerBound, with: "…")
+        maskedText.replaceSubrange(start.upperBound..<end.lowerBound, with: "…")
       }
-      #expect(shown.hasPrefix(expected.0), "\(finding.text)")
-      #expect(finding.text.hasSuffix(expected.1), "\(finding.text)")
+      #expect(maskedText.hasPrefix(prefix), "\(finding.text)")
+      #expect(finding.text.hasSuffix(suffix), "\(finding.text)")
     }
   }
 
-  @Test func whatFailsIsNamedWithItsLine() throws {
+  @Test func `a failure is reported with its line number`() throws {
     let text = try lessonText(Self.network).replacing("number#4\nuntil 1s", with: "number#3\nuntil 1s")
-    let lesson = try #require(
-      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+    let lesson = try #require(parseLesson(text).lesson)
     let line = lineNumber(containing: ": n2.received == [1, 3, 2, 2, 5]", in: text)
     #expect(Proof.of(lesson, seeds: 0..<2).filter { !$0.holds }.map(\.line).contains(line))
   }
 
-  @Test(.long) func aProofWithTooManyEventsEndsAndSaysWhere() throws {
+  @Test(.long) func `a proof that exceeds its event budget stops and names the step`() throws {
     let text = try lessonText(Self.split).replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch")
-    let lesson = try #require(
-      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
-    let failed = Proof.of(lesson, eventLimit: 20_000, seeds: 0..<2).filter { !$0.holds }
+    let lesson = try #require(parseLesson(text).lesson)
+    let failures = Proof.of(lesson, eventLimit: 20_000, seeds: 0..<2).filter { !$0.holds }
     #expect(
-      failed.map(\.text) == [
+      failures.map(\.text) == [
         "step see: its runs have too many events to prove; end them earlier or lighten the workload"
       ])
   }
 
-  /// The limits are the program's own: a lesson cannot keep it busy for hours.
-  @Test(.long) func aRunWithTooManyEventsEndsOnTheScreenAsWell() throws {
+  /// The same limit applies during play, so that a lesson can't hang the program.
+  @Test(.long) func `a run that exceeds the event limit also stops during play`() throws {
     let text = try lessonText(Self.split).replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch"
     ).replacing("set heartbeat 200ms", with: "set heartbeat 10ms")
-    let lesson = try #require(
-      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+    let lesson = try #require(parseLesson(text).lesson)
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson, mostEvents: 20_000)
     run.open(step: "see", in: &session)
@@ -207,19 +204,16 @@ import Testing
     #expect(session.now < Instant(microseconds: 43_200_000_000))
   }
 
-  @Test(.long) func twoProofsOfOneLessonAreEqual() throws {
-    let lesson = try #require(
-      LessonText.parse(try lessonText(Self.split), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+  @Test(.long) func `proofs are deterministic`() throws {
+    let lesson = try #require(parseLesson(try lessonText(Self.split)).lesson)
     #expect(Proof.of(lesson, seeds: 0..<2) == Proof.of(lesson, seeds: 0..<2))
   }
 
-  @Test func aSolutionMayLookButNotWanderOff() throws {
+  @Test func `a solution can use view commands, but not undo`() throws {
     let text = try lessonText(Self.hello)
+
     func problems(_ line: String) -> [String] {
-      LessonText.parse(
-        text.replacing("at 1500ms node-view n3", with: line), systems: .netsplit,
-        panels: PanelInfo.lessonNames
-      ).problems.map(
+      parseLesson(text.replacing("at 1500ms node-view n3", with: line)).problems.map(
         \.message)
     }
     #expect(problems("1500ms node-view n2") == [])

@@ -1,16 +1,11 @@
-import Views
-import Systems
 import Lessons
 import Testing
 
 @Suite struct ReferenceCardTests {
-  @Test func `a card has the start, the terms, the answers with their reasons, and the way to the goal`()
+  @Test func `a card lists the setup, the terms, the correct answers and the solutions`()
     throws
   {
-    let lesson = try #require(
-      LessonText.parse(
-        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
-      ).lesson)
+    let lesson = try #require(parseLesson(try lessonText("05-consensus/25-split-brain")).lesson)
     let card = ReferenceCard(lesson)
     #expect(card.title == lesson.header.title)
     let headings = card.lines.compactMap { if case .heading(let text) = $0 { text } else { nil } }
@@ -23,10 +18,13 @@ import Testing
     #expect(items.contains { $0.hasPrefix("split brain: ") && $0.contains("**split brain**") })
     let goal = try #require(lesson.goal("g1"))
     for part in goal.parts { #expect(items.contains(part.label)) }
-    for step in lesson.steps.flatMap(\.blocks) {
-      guard case .quiz(let question) = step.content else { continue }
-      let right = try #require(question.options.first(where: { $0.isRight }))
-      #expect(items.contains { $0.hasPrefix("**\(right.text)**") && $0.hasSuffix(" \(right.reason)") })
+    for block in lesson.steps.flatMap(\.blocks) {
+      guard case .quiz(let question) = block.content else { continue }
+      let correctOption = try #require(question.options.first(where: { $0.isRight }))
+      #expect(
+        items.contains {
+          $0.hasPrefix("**\(correctOption.text)**") && $0.hasSuffix(" \(correctOption.reason)")
+        })
       #expect(card.lines.contains(.text(question.prompt)))
       for option in question.options where !option.isRight {
         #expect(!items.contains { $0.contains(option.text) && $0.contains(option.reason) })
@@ -34,10 +32,9 @@ import Testing
     }
   }
 
-  @Test func `a label in a solution stands on the card among its commands`() throws {
+  @Test func `a solution's labels are listed among its commands`() throws {
     let text = LabelTests.text("at 1s label n2 2 n1 2 after")
-    let card = ReferenceCard(
-      try #require(LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson))
+    let card = ReferenceCard(try #require(parseLesson(text).lesson))
     #expect(card.lines.contains(.code("1s label n2 2 n1 2 after")))
     #expect(card.paragraphs.contains("  `1s label n2 2 n1 2 after`"))
   }

@@ -4,7 +4,7 @@ import Sampling
 import Testing
 
 @Suite struct ReviewDeckTests {
-  /// An answer to a check question of lesson `a`, or one in the review.
+  /// Makes an answer, which by default is a correct one to a quiz question in lesson `a`.
   static func answer(
     _ question: String, isRight: Bool = true, sure: Int = 2, _ kind: Progress.Occasion.Kind = .check,
     day: Int = 100, finished: Int = 0, lesson: String = "a"
@@ -13,17 +13,19 @@ import Testing
       lesson: lesson, question: question, option: 1, sure: sure, isRight: isRight,
       occasion: .init(kind, day: day, finished: finished))
   }
+
   static func deck(_ answers: [Progress.Answer], finished: Int = 0) -> ReviewDeck {
     var progress = Progress()
     for answer in answers { progress.note(answer) }
     for number in 0..<finished { progress.finish("other\(number)") }
     return ReviewDeck(progress) { _, question in question.hasPrefix("q") }
   }
+
   static func due(_ answers: [Progress.Answer], day: Int, finished: Int = 0) -> [String] {
     deck(answers, finished: finished).due(on: day).map(\.question)
   }
 
-  @Test(.long) func aQuestionReturnsAfterOneFiveAndTwentyOneDays() {
+  @Test(.long) func `a question comes due after 1, 5 and 21 days`() {
     var answers = [Self.answer("q")]
     var day = 100
     for days in [1, 5, 21] {
@@ -36,7 +38,7 @@ import Testing
     #expect(Self.deck(answers).cards.map(\.isOnLadder) == [false])
   }
 
-  @Test func aQuestionReturnsAfterTwoSixAndFifteenFinishedLessonsWhereThatIsSooner() {
+  @Test func `a question comes due after 2, 6 and 15 finished lessons if that is sooner`() {
     var answers = [Self.answer("q")]
     var finished = 0
     for lessons in [2, 6, 15] {
@@ -48,7 +50,7 @@ import Testing
     #expect(Self.due(answers, day: 100, finished: finished + 100) == [])
   }
 
-  @Test func theLessonOfTheQuestionIsNoneOfThoseThatBringItBack() {
+  @Test func `finishing a question's own lesson doesn't count toward its interval`() {
     var progress = Progress()
     progress.note(Self.answer("q"))
     progress.finish("a")
@@ -58,27 +60,29 @@ import Testing
     #expect(ReviewDeck(progress) { _, _ in true }.due(on: 100).count == 1)
   }
 
-  @Test func aWrongAnswerInTheReviewStartsTheLadderAnew() {
-    let climbed = [Self.answer("q"), Self.answer("q", .review, day: 101)]
-    #expect(Self.deck(climbed).cards.map(\.rung) == [1])
-    let fallen = climbed + [Self.answer("q", isRight: false, .review, day: 106)]
-    #expect(Self.deck(fallen).cards.map(\.rung) == [0])
-    #expect(Self.due(fallen, day: 107) == ["q"])
+  @Test func `a wrong answer in a review resets the level`() {
+    let promotedAnswers = [Self.answer("q"), Self.answer("q", .review, day: 101)]
+    #expect(Self.deck(promotedAnswers).cards.map(\.rung) == [1])
+    let demotedAnswers = promotedAnswers + [Self.answer("q", isRight: false, .review, day: 106)]
+    #expect(Self.deck(demotedAnswers).cards.map(\.rung) == [0])
+    #expect(Self.due(demotedAnswers, day: 107) == ["q"])
   }
 
-  @Test func anAnswerBeforeTheQuestionWasDueDoesNotClimb() {
+  @Test func `answering before the question is due doesn't raise the level`() {
     // Two machines asked the same question on the same day.
-    let twice = [Self.answer("q"), Self.answer("q", .review, day: 101), Self.answer("q", .review, day: 101)]
-    #expect(Self.deck(twice).cards.map(\.rung) == [1])
+    let answers = [
+      Self.answer("q"), Self.answer("q", .review, day: 101), Self.answer("q", .review, day: 101),
+    ]
+    #expect(Self.deck(answers).cards.map(\.rung) == [1])
   }
 
-  @Test func takingTheLessonAgainStartsTheLadderAnew() {
-    let again = [Self.answer("q"), Self.answer("q", .review, day: 101), Self.answer("q", day: 102)]
-    #expect(Self.deck(again).cards.map(\.rung) == [0])
-    #expect(Self.due(again, day: 103) == ["q"])
+  @Test func `retaking the lesson resets the level`() {
+    let answers = [Self.answer("q"), Self.answer("q", .review, day: 101), Self.answer("q", day: 102)]
+    #expect(Self.deck(answers).cards.map(\.rung) == [0])
+    #expect(Self.due(answers, day: 103) == ["q"])
   }
 
-  @Test func wrongAndCertainComesFirstThenWrongThenGuessedThenWhatIsDueLongest() {
+  @Test func `confident mistakes come first, then other mistakes, guesses and the most overdue`() {
     let answers = [
       Self.answer("late", day: 102), Self.answer("early", day: 100),
       Self.answer("guessed", sure: 1, day: 102), Self.answer("wrong", isRight: false, day: 102),
@@ -89,34 +93,34 @@ import Testing
       Self.due(answers, day: 103) == ["certain", "doubtful", "wrong", "guessed", "early", "late"])
   }
 
-  @Test func predictionsNeverReturn() {
+  @Test func `predictions are never reviewed`() {
     #expect(Self.due([Self.answer("p", isRight: false, sure: 3, .predict)], day: 1000).isEmpty)
   }
 
-  @Test func answersOfOlderFilesAreDueAtOnceWhereTheyAreChecks() {
-    let old = ["q", "p"].map {
+  @Test func `undated quiz answers from older files are due immediately`() {
+    let legacyAnswers = ["q", "p"].map {
       Progress.Answer(lesson: "a", question: $0, option: 1, sure: 2, isRight: true)
     }
-    #expect(Self.due(old, day: 0) == ["q"])
-    #expect(Self.due(old + [Self.answer("q", .review, day: 7)], day: 11) == [])
-    #expect(Self.due(old + [Self.answer("q", .review, day: 7)], day: 12) == ["q"])
+    #expect(Self.due(legacyAnswers, day: 0) == ["q"])
+    #expect(Self.due(legacyAnswers + [Self.answer("q", .review, day: 7)], day: 11) == [])
+    #expect(Self.due(legacyAnswers + [Self.answer("q", .review, day: 7)], day: 12) == ["q"])
   }
 
-  @Test func whatIsForgottenReturnsNoMore() {
+  @Test func `forgetting a lesson removes its cards`() {
     var progress = Progress()
     progress.note(Self.answer("q"))
     progress.forget("a")
     #expect(ReviewDeck(progress) { _, _ in true }.cards.isEmpty)
   }
 
-  @Test func theWaitForTheNextQuestionIsTheShortestOfAll() throws {
+  @Test func `the wait until the next review is the minimum over all cards`() throws {
     let deck = Self.deck([Self.answer("q"), Self.answer("r", day: 103)], finished: 1)
     let wait = try #require(deck.wait(after: 100))
     #expect(wait.days == 1 && wait.lessons == 1)
     #expect(Self.deck([]).wait(after: 100) == nil)
   }
 
-  @Test(arguments: 1...50 as ClosedRange<UInt64>) func everyCardIsDueExactlyWhenItsRungSaysSo(
+  @Test(arguments: 1...50 as ClosedRange<UInt64>) func `a card is due exactly when its interval has passed`(
     _ seed: UInt64
   ) {
     let progress = ProgressTests.drawn(seed)
@@ -125,13 +129,12 @@ import Testing
     for day in 20_000..<20_090 {
       let due = deck.due(on: day)
       for card in deck.cards {
-        let wanted =
-          card.isOnLadder
-          && (card.answer.occasion.map {
-            day - $0.day >= ReviewDeck.ladder[card.rung].days
-              || card.finishedSince >= ReviewDeck.ladder[card.rung].lessons
-          } ?? true)
-        #expect(due.contains(card) == wanted, "seed \(seed), day \(day), \(card)")
+        var shouldBeDue = card.isOnLadder
+        if card.isOnLadder, let occasion = card.answer.occasion {
+          let interval = ReviewDeck.ladder[card.rung]
+          shouldBeDue = day - occasion.day >= interval.days || card.finishedSince >= interval.lessons
+        }
+        #expect(due.contains(card) == shouldBeDue, "seed \(seed), day \(day), \(card)")
       }
     }
   }

@@ -1,16 +1,14 @@
-import Views
-import Systems
 import Engine
 import Testing
 
 @testable import Lessons
 
-/// What a lesson says of the screen.
+/// Tests `show` fences, which set the screen layout.
 @Suite struct ShowTests {
   private static func lesson(_ first: [String], _ second: [String] = ["panel: events"]) -> (
     lesson: Lesson?, problems: [Diagnostic]
   ) {
-    LessonText.parse(
+    parseLesson(
       """
       ---
       id: shows
@@ -40,10 +38,10 @@ import Testing
       \(second.joined(separator: "\n"))
       ```
 
-      """, systems: .netsplit, panels: PanelInfo.lessonNames)
+      """)
   }
 
-  @Test func `columns, panels, fields and stamps are read`() throws {
+  @Test func `columns, panels, fields and timestamps are parsed`() throws {
     let (lesson, problems) = Self.lesson([
       "topology: values lamport vector clock error", "panel: runs history",
       "runs: c saw = count(ops where acked) == 2", "runs: node = n1.values", "stamps: vector",
@@ -55,21 +53,21 @@ import Testing
     #expect(layout.columns.map(\.condition.type) == [.bool, layout.columns[1].condition.type])
   }
 
-  @Test func `a table stands behind the panel that shows it`() throws {
+  @Test func `a panel's name can be followed by the table that it shows`() throws {
     let (lesson, problems) = Self.lesson(["panel: runs bars nodes lamport matrix ops"])
     let layout = try #require(lesson?.layout(at: 0), "\(problems)")
     #expect(layout.panels == ["runs", "bars", "matrix"])
     #expect(layout.subjects == ["bars": "nodes lamport", "matrix": "ops"])
   }
 
-  @Test func `a topology of none leaves the cluster's place to a panel until fields are named`() throws {
+  @Test func `a topology of none hides the cluster until a later show names fields`() throws {
     let (lesson, problems) = Self.lesson(["topology: none", "panel: matrix ops"], ["topology: values"])
     let layout = try #require(lesson?.layout(at: 0), "\(problems)")
     #expect(layout.showsCluster == false && layout.fields == [])
     #expect(lesson?.layout(at: 1).showsCluster == true && lesson?.layout(at: 1).panels == ["matrix"])
   }
 
-  @Test func `what a later show does not speak of stays`() throws {
+  @Test func `a later show keeps whatever it doesn't mention`() throws {
     let (lesson, problems) = Self.lesson(
       ["topology: values", "panel: runs", "runs: ok = count(ops where acked)"],
       ["panel: space-time", "stamps: none"])
@@ -78,7 +76,7 @@ import Testing
     #expect(layout.columns.map(\.name) == ["ok"])
   }
 
-  @Test func `the events of a step are those that it names, and no longer shown in the next`() throws {
+  @Test func `highlighted events apply only to their own step`() throws {
     let (lesson, problems) = Self.lesson(["panel: space-time", "events: n1 3, c 2"], ["stamps: none"])
     let first = try #require(lesson?.layout(at: 0), "\(problems)")
     #expect(first.events.map(\.text) == ["n1 3", "c 2"])
@@ -111,17 +109,19 @@ import Testing
         + "events: n1 3, n2 5, or judge: learner", 1
     ),
   ])
-  func `a wrong line is told with its place`(_ line: String, _ message: String, _ column: Int) throws {
+  func `an invalid line is reported with its location`(_ line: String, _ message: String, _ column: Int)
+    throws
+  {
     let (lesson, problems) = Self.lesson([line])
     let problem = try #require(problems.first)
     #expect(lesson == nil && problem.line == 19 && problem.column == column, "\(problem)")
     #expect(message.isEmpty ? !problem.message.isEmpty : problem.message == message)
   }
 
-  @Test func `a column stands once, and there are eight at most`() {
-    let twice = Self.lesson(["runs: ok = now", "runs: ok = seed"])
-    #expect(twice.problems.map(\.message) == ["the column \"ok\" appears twice"])
-    let many = Self.lesson((1...9).map { "runs: c\($0) = now" })
-    #expect(many.problems.map(\.message) == ["a table of runs has at most 8 columns"])
+  @Test func `columns must be unique, and there can be at most eight`() {
+    let duplicate = Self.lesson(["runs: ok = now", "runs: ok = seed"])
+    #expect(duplicate.problems.map(\.message) == ["the column \"ok\" appears twice"])
+    let tooMany = Self.lesson((1...9).map { "runs: c\($0) = now" })
+    #expect(tooMany.problems.map(\.message) == ["a table of runs has at most 8 columns"])
   }
 }

@@ -1,12 +1,10 @@
-import Views
 import Lessons
 import Sessions
-import Systems
 import Testing
 import Wording
 
 @Suite struct TestOutTests {
-  @Test func `what was tested out counts as done, is written as its own line and read back`() throws {
+  @Test func `testing out counts as done and is saved on its own line`() throws {
     var progress = Progress()
     progress.test("a")
     progress.finish("b")
@@ -22,7 +20,7 @@ import Wording
     #expect(other.state(of: "a") == .untouched)
   }
 
-  @Test func `a stretch with a hint reaches its goal but passes nothing`() throws {
+  @Test func `reaching a stretch goal with a hint doesn't count as testing out`() throws {
     let text = """
       ---
       id: small
@@ -49,28 +47,26 @@ import Wording
 
       """
     let lesson = try #require(
-      LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson,
-      "\(LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).problems)")
-    for isHelped in [false, true] {
+      parseLesson(text).lesson,
+      "\(parseLesson(text).problems)")
+    for usesHint in [false, true] {
       var session = LessonRun.session(for: lesson)
       var run = LessonRun(lesson)
-      let isThere = run.openStretch(in: &session)
-      #expect(isThere && run.isTestOut)
-      if isHelped { #expect(run.hint() == nil) }
+      let didOpen = run.openStretch(in: &session)
+      #expect(didOpen && run.isTestOut)
+      if usesHint { #expect(run.hint() == nil) }
       run.restart(in: &session)
       session.advance(by: .seconds(1))
       run.refresh(&session)
-      #expect(run.stage == .done && run.hasReachedStretch != isHelped)
+      #expect(run.stage == .done && run.hasReachedStretch != usesHint)
       _ = run.next(in: &session)
       #expect(run.isFinished)
     }
-    let other = try #require(
-      LessonText.parse(
-        LabelTests.text("at 1s label n1 1 n1 2 before"), systems: .netsplit, panels: PanelInfo.lessonNames
-      ).lesson)
-    var session = LessonRun.session(for: other)
-    var run = LessonRun(other)
-    let isThere = run.openStretch(in: &session)
-    #expect(!isThere && !run.isTestOut)
+    let lessonWithoutStretch = try #require(
+      parseLesson(LabelTests.text("at 1s label n1 1 n1 2 before")).lesson)
+    var session = LessonRun.session(for: lessonWithoutStretch)
+    var run = LessonRun(lessonWithoutStretch)
+    let didOpen = run.openStretch(in: &session)
+    #expect(!didOpen && !run.isTestOut)
   }
 }

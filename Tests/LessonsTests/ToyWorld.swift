@@ -3,7 +3,7 @@ import Engine
 import Lessons
 import Wording
 
-/// A system that exists only here: a few tables, globals and parameters of every type.
+/// The schema of a made-up system, with tables, globals and parameters that cover every type.
 let toySchema = Schema(
   description: SystemDescription(
     name: "toy", version: 1, title: "Toy", summary: "nothing", sources: [], leftOut: "everything",
@@ -45,7 +45,7 @@ let toyRoster = Roster(nodes: toySchema.description.nodes, clients: toySchema.de
 let toyScope = ConditionScope(
   toySchema, roster: toyRoster, goals: ["g1"], questions: ["q-one", "peak"], runs: ["alone", "majority"])
 
-/// A world that is nothing but the tables it is told to have.
+/// A fake world that contains only the tables and globals it's given.
 struct ToyWorld: World {
   var instant = Instant.zero
   var tables: [String: [[Value]]] = [:]
@@ -60,11 +60,13 @@ struct ToyWorld: World {
   var parameters: [ParameterSchema] { toySchema.parameters }
   var nodes: [NodeView] { [] }
   var flights: [MessageView] { [] }
+
   func link(from: NodeID, to: NodeID) -> LinkView {
     LinkView(
       delay: .constant(0), lossPPM: 0, duplicatePPM: 0, reorderPPM: 0, isCut: false, isParted: false,
       isChanged: false)
   }
+
   var sides: [[NodeID]] { [] }
   var trace: [TraceView] { [] }
   var traceCount: Int { trace.count }
@@ -73,29 +75,34 @@ struct ToyWorld: World {
   func initial(of key: String) -> Value { .none }
   var violations: [String] { [] }
   var unmetEventualInvariants: [String] { [] }
-  /// Leaves out all that it may, so that tests notice a column that a condition reads without asking for it.
+
+  /// Blanks every column that wasn't requested, so that tests catch a condition that reads an undeclared
+  /// column.
   func rows(of table: String, columns: Columns) -> [[Value]]? {
     tables[table]?.map { row in row.indices.map { columns.contains($0) ? row[$0] : .none } }
   }
+
   func global(_ name: String) -> Value? { globals[name] }
   var digest: UInt64 { 0 }
   mutating func step() -> Bool { false }
+
   mutating func run(until end: Instant, mostEvents: Int) -> Bool {
     run(until: end)
     return true
   }
+
   mutating func run(until end: Instant) { instant = end }
   mutating func apply(_ command: Command, by origin: Origin) throws(CommandError) {}
   mutating func replay(_ command: Command, by origin: Origin) {}
   func traceKind(_ index: Int) -> TraceView.Kind { trace[index].kind }
   var traceBytes: Int { 0 }
-  func losses(since oldest: Instant, among most: Int) -> [Int] { [] }
+  func losses(since oldest: Instant, among maxCount: Int) -> [Int] { [] }
   var landmarkCount: Int { 0 }
   func landmark(_ index: Int) -> Int { index }
   var epochCount: Int { 0 }
   func epochChange(_ index: Int) -> EpochChange { preconditionFailure("a toy has no epochs") }
 
-  /// Three nodes: n1 leads in term 1, n2 in term 2, n3 is down.
+  /// A world with three nodes: n1 is the leader in term 1, n2 is the leader in term 2, and n3 is down.
   static let usual = ToyWorld(
     instant: Instant.zero + .seconds(5),
     tables: [
@@ -122,6 +129,7 @@ struct ToyWorld: World {
       name == "n1" ? .none : .text("n1"), .text("the node \(name)"),
     ]
   }
+
   static func op(
     _ client: String, _ kind: String, _ key: String, _ value: Value, _ status: String, _ latency: Int?,
     _ attempts: Int
@@ -133,14 +141,14 @@ struct ToyWorld: World {
   }
 }
 
-/// A condition of the toy system, checked.
+/// Parses and type-checks a condition, by default against the toy system.
 func checked(
   _ text: String, as type: ValueType? = .bool, in scope: ConditionScope = toyScope
 ) throws -> CheckedCondition {
   try ConditionCheck.check(try ConditionText.parse(text, at: SourceLocation(1, 1)), as: type, in: scope)
 }
 
-/// What is wrong with a condition: `column: message`.
+/// Returns a condition's error as `column: message`, or "nothing" if it's valid.
 func problem(_ text: String) -> String {
   do {
     _ = try checked(text)

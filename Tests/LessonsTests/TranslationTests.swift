@@ -1,14 +1,14 @@
-import Views
 import Systems
 import Engine
 import Foundation
 import Lessons
 import Testing
+import Views
 
 private let lessonsFolder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
   .deletingLastPathComponent().appending(path: "lessons").path()
 
-/// A lesson with something of everything that can be translated.
+/// A lesson that has one of everything that can be translated.
 private let original = """
   ---
   id: toy
@@ -64,7 +64,7 @@ private let original = """
   ```
   """
 
-/// All of it in German; each test spoils one place.
+/// A complete German translation of `original`. The error tests each break it in one place.
 private let german = """
   ---
   id: toy
@@ -105,52 +105,53 @@ private let german = """
 private func translated(
   _ text: String, of original: String = original, lang: String? = "de"
 ) throws -> (lesson: Lesson?, problems: [String], missing: [String]) {
-  let lesson = try #require(
-    LessonText.parse(original, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
-  let (new, problems, missing) = LessonTranslation.apply(text, to: lesson, original: original, lang: lang)
-  return (new, problems.map(\.description), missing.map(\.description))
+  let lesson = try #require(parseLesson(original).lesson)
+  let (result, problems, missing) = LessonTranslation.apply(text, to: lesson, original: original, lang: lang)
+  return (result, problems.map(\.description), missing.map(\.description))
 }
 
-/// A lesson with every text that can be translated taken out of it: what a translation must not touch.
+/// Returns the lesson with all translatable text blanked, leaving only what a translation must not change.
 private func skeleton(_ lesson: Lesson) -> Lesson {
-  var out = lesson
-  out.header.title = ""
-  out.header.lang = ""
-  out.header.subtitle = ""
-  out.header.summary = ""
-  for step in out.steps.indices {
-    out.steps[step].title = ""
-    for block in out.steps[step].blocks.indices {
-      out.steps[step].blocks[block].content = skeleton(out.steps[step].blocks[block].content)
+  var copy = lesson
+  copy.header.title = ""
+  copy.header.lang = ""
+  copy.header.subtitle = ""
+  copy.header.summary = ""
+  for step in copy.steps.indices {
+    copy.steps[step].title = ""
+    for block in copy.steps[step].blocks.indices {
+      copy.steps[step].blocks[block].content = skeleton(copy.steps[step].blocks[block].content)
     }
   }
-  return out
+  return copy
 }
+
 private func skeleton(_ content: Block.Content) -> Block.Content {
-  func bare(_ question: Question) -> Question {
-    var out = question
-    out.prompt = ""
-    out.variants = []
-    for index in out.options.indices {
-      out.options[index].text = ""
-      out.options[index].reason = ""
+  func blanked(_ question: Question) -> Question {
+    var copy = question
+    copy.prompt = ""
+    copy.variants = []
+    for index in copy.options.indices {
+      copy.options[index].text = ""
+      copy.options[index].reason = ""
     }
-    return out
+    return copy
   }
-  func bare(_ goal: Goal) -> Goal {
-    var out = goal
-    for index in out.parts.indices { out.parts[index].label = "" }
-    return out
+
+  func blanked(_ goal: Goal) -> Goal {
+    var copy = goal
+    for index in copy.parts.indices { copy.parts[index].label = "" }
+    return copy
   }
   switch content {
   case .say(var paragraph):
     paragraph.spans = []
     paragraph.wordCount = 0
     return .say(paragraph)
-  case .predict(let question): return .predict(bare(question))
-  case .quiz(let question): return .quiz(bare(question))
-  case .goal(let goal): return .goal(bare(goal))
-  case .stretch(let goal): return .stretch(bare(goal))
+  case .predict(let question): return .predict(blanked(question))
+  case .quiz(let question): return .quiz(blanked(question))
+  case .goal(let goal): return .goal(blanked(goal))
+  case .stretch(let goal): return .stretch(blanked(goal))
   case .watch(var watch):
     watch.sentence = ""
     return .watch(watch)
@@ -161,7 +162,7 @@ private func skeleton(_ content: Block.Content) -> Block.Content {
   }
 }
 
-/// Every text of a lesson, in order.
+/// Returns all of a lesson's translatable text, in order.
 private func texts(_ lesson: Lesson) -> [String] {
   func texts(_ content: Block.Content) -> [String] {
     switch content {
@@ -189,12 +190,11 @@ private func texts(_ lesson: Lesson) -> [String] {
 }
 
 @Suite struct TranslationTests {
-  @Test func everythingThatIsReadIsTranslatedAndNothingElseChanges() throws {
+  @Test func `a translation replaces all visible text and nothing else`() throws {
     let (lesson, problems, missing) = try translated(german)
     #expect(problems == [] && missing == [])
     let german = try #require(lesson)
-    let english = try #require(
-      LessonText.parse(original, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+    let english = try #require(parseLesson(original).lesson)
     #expect(
       texts(german) == [
         "Ein Spielzeug", "Fang hier an", "{n1.received} und `n1` in **Worten**.", "Noch mehr Worte.",
@@ -205,16 +205,14 @@ private func texts(_ lesson: Lesson) -> [String] {
     #expect(skeleton(german) == skeleton(english))
   }
 
-  @Test func anOriginalWithItsLanguageChangedIsATranslationOfItself() throws {
+  @Test func `a copy of the original with another language is a valid translation`() throws {
     let (lesson, problems, missing) = try translated(original.replacing("lang: en", with: "lang: de"))
     #expect(problems == [] && missing == [])
     #expect(
-      try texts(#require(lesson))
-        == texts(
-          #require(LessonText.parse(original, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)))
+      try texts(#require(lesson)) == texts(#require(parseLesson(original).lesson)))
   }
 
-  @Test func aTranslatedQuestionHasItsOwnVariants() throws {
+  @Test func `a translated question has its own variants`() throws {
     let english = original.replacing("predict p1", with: "quiz p1")
       .replacing("      truth: in_run(first, n2.down)\n", with: "")
     let text = german.replacing("predict p1\nWas nun?", with: "quiz p1\nWas nun?\nvariant: nun = jetzt")
@@ -222,11 +220,11 @@ private func texts(_ lesson: Lesson) -> [String] {
     let question = try #require(lesson.check("p1"))
     #expect(question.prompt == "Was nun?")
     #expect(question.variants.first?.first?.to == "jetzt")
-    let wrong = try translated(text.replacing("nun = jetzt", with: "gestern = jetzt"), of: english)
-    #expect(wrong.problems == ["15:10: the question has no word \"gestern\""])
+    let invalidResult = try translated(text.replacing("nun = jetzt", with: "gestern = jetzt"), of: english)
+    #expect(invalidResult.problems == ["15:10: the question has no word \"gestern\""])
   }
 
-  @Test func whatIsMissingIsToldAndStaysAsItIs() throws {
+  @Test func `untranslated text is reported and falls back to the original`() throws {
     let (lesson, problems, missing) = try translated(
       """
       ---
@@ -257,14 +255,13 @@ private func texts(_ lesson: Lesson) -> [String] {
         "10:1: 1 of 2 labels of \"goal g1\" are translated",
         "13:1: 1 of 2 sentences of \"watch\" are translated", "16:1: 1 of 2 hints are translated",
       ])
-    let old = try texts(
-      #require(LessonText.parse(original, systems: .netsplit, panels: PanelInfo.lessonNames).lesson))
-    let new = try texts(#require(lesson))
-    let changed = zip(old, new).filter { $0 != $1 }.map(\.1)
-    #expect(changed == ["Eine Frage", "Was nun?", "n2 ist aus", "Siehst du?", "Schau hin."])
+    let originalTexts = try texts(#require(parseLesson(original).lesson))
+    let translatedTexts = try texts(#require(lesson))
+    let changedTexts = zip(originalTexts, translatedTexts).filter { $0 != $1 }.map(\.1)
+    #expect(changedTexts == ["Eine Frage", "Was nun?", "n2 ist aus", "Siehst du?", "Schau hin."])
   }
 
-  @Test func partsOfAStepThatAreMissingAreTold() throws {
+  @Test func `a partly translated step is reported`() throws {
     let text = german.replacing("\nNoch mehr Worte.\n", with: "").replacing(
       "      why: es so ist.\n", with: "")
     #expect(
@@ -274,7 +271,7 @@ private func texts(_ lesson: Lesson) -> [String] {
       ])
   }
 
-  /// What is replaced, by what, and what is then wrong.
+  /// Edits that each break the translation: the old text, the new text and the expected errors.
   static let spoiled: [(String, String, [String])] = [
     ("id: toy", "id: tov", ["2:5: this is the translation of \"toy\" and must use that id"]),
     ("id: toy\n", "", ["1:1: the front matter has no \"id\""]),
@@ -410,7 +407,7 @@ private func texts(_ lesson: Lesson) -> [String] {
     ),
   ]
 
-  @Test(arguments: spoiled.indices) func whatIsWrongIsSaidWithItsPlace(_ index: Int) throws {
+  @Test(arguments: spoiled.indices) func `each error is reported with its location`(_ index: Int) throws {
     let (old, new, expected) = Self.spoiled[index]
     let text = german.replacing(old, with: new)
     try #require(text != german)
@@ -419,20 +416,20 @@ private func texts(_ lesson: Lesson) -> [String] {
     #expect(lesson == nil)
   }
 
-  @Test func whatIsNoLessonAtAllIsNoTranslationEither() throws {
+  @Test func `text that isn't a lesson is rejected as a translation`() throws {
     for text in ["", "x", "---\n", "---\n---\n", "---\nid: toy\nlang: de\n---\n# Titel\n", "\u{7}"] {
       let (lesson, problems, _) = try translated(text)
       #expect(lesson == nil && !problems.isEmpty, "\(text)")
     }
   }
 
-  /// Every translation that is shipped, with its original.
+  /// The paths of all translations in the repository.
   static let shipped: [String] = {
     let names = (try? FileManager.default.subpathsOfDirectory(atPath: lessonsFolder)) ?? []
     return names.filter { LessonFile.original(of: $0) != nil }.sorted().map { "\(lessonsFolder)/\($0)" }
   }()
 
-  @Test(arguments: shipped) func translationsThatAreShippedAreWhole(_ path: String) throws {
+  @Test(arguments: shipped) func `every shipped translation is complete`(_ path: String) throws {
     let original = try #require(LessonFile.original(of: path))
     let (lesson, missing) = try LessonFile.read(
       original.path, translation: path, systems: .netsplit, panels: PanelInfo.lessonNames)
@@ -442,7 +439,8 @@ private func texts(_ lesson: Lesson) -> [String] {
       skeleton(lesson)
         == skeleton(try LessonFile.read(original.path, systems: .netsplit, panels: PanelInfo.lessonNames)))
   }
-  @Test func splitBrainIsThereInGerman() {
+
+  @Test func `the split-brain lesson has a German translation`() {
     #expect(Self.shipped.contains { $0.hasSuffix("/05-consensus/25-split-brain.de.md") })
   }
 }
@@ -455,20 +453,21 @@ private func texts(_ lesson: Lesson) -> [String] {
       (["LC_ALL": "", "LC_MESSAGES": "fr_FR@euro", "LANG": "de_DE"], ["fr-FR"]),
       (["LC_ALL": "pt_BR", "LC_MESSAGES": "fr_FR", "LANG": "de_DE"], ["pt-BR"]), (["LANG": "../../x"], []),
     ] as [([String: String], [String])])
-  func theEnvironmentNamesThem(_ environment: [String: String], _ tags: [String]) {
+  func `preferred languages are read from the environment`(_ environment: [String: String], _ tags: [String])
+  {
     #expect(Languages(environment: environment).tags == tags)
   }
 
-  @Test func theBestTranslationIsTheNearest() {
+  @Test func `the closest matching translation is chosen`() {
     func best(_ tag: String, _ translations: [String]) -> String? {
       Languages(tag)?.best(of: translations, original: "en")
     }
     #expect(best("de", ["de", "fr"]) == "de" && best("de-AT", ["fr", "de"]) == "de")
     #expect(best("de-AT", ["de", "de-AT"]) == "de-AT" && best("pt", ["de"]) == nil)
     #expect(best("en-GB", ["de"]) == nil && best("en", ["en-GB", "de"]) == nil)
-    let wanted = Languages(environment: ["LANG": "fr_FR", "LANGUAGE": "fr:en:de"])
-    #expect(wanted.best(of: ["de"], original: "en") == nil)
-    #expect(wanted.best(of: ["de", "fr"], original: "en") == "fr")
+    let preferences = Languages(environment: ["LANG": "fr_FR", "LANGUAGE": "fr:en:de"])
+    #expect(preferences.best(of: ["de"], original: "en") == nil)
+    #expect(preferences.best(of: ["de", "fr"], original: "en") == "fr")
     #expect(Languages("deutsch") == nil && Languages("") == nil && Languages("de/../x") == nil)
   }
 }

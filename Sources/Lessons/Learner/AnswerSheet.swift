@@ -1,9 +1,10 @@
 extension LessonRun {
+  /// The learner's answer to one of the lesson's questions.
   package struct Answer: Hashable, Sendable {
     package let question: String
-    /// The number of the option in the lesson's text, from 1.
+    /// The option's number in the lesson file, counting from 1.
     package let option: Int
-    /// The learner's confidence from 1 to 3, if they gave one.
+    /// The learner's confidence from 1 (a guess) to 3 (certain), or nil if they didn't rate it.
     package let sure: Int?
     package let isRight: Bool
   }
@@ -26,7 +27,7 @@ struct AnswerSheet: Sendable {
     if isPrediction { unscored.append(answer.question) }
   }
 
-  /// Takes over the answers of an earlier visit.
+  /// Restores the answers from an earlier visit.
   mutating func restore(_ answers: [LessonRun.Answer]) {
     self.answers = answers
     wasJustRestored = true
@@ -39,7 +40,7 @@ struct AnswerSheet: Sendable {
     wasJustRestored = false
   }
 
-  /// Makes the predictions that are pending on a page the only unscored ones.
+  /// Replaces the unscored predictions with those that are pending on a page.
   mutating func resetPredictions(at position: PagePosition, in outline: LessonOutline) {
     unscored = pendingPredictions(at: position, in: outline)
   }
@@ -49,16 +50,17 @@ struct AnswerSheet: Sendable {
     unscored += pendingPredictions(at: position, in: outline).filter { !unscored.contains($0) }
   }
 
-  /// Removes and returns the unscored predictions that were asked before a page. A learner who has gone back
-  /// can have later ones too, and this page's run says nothing about those.
+  /// Removes and returns the unscored predictions that were asked before a page. A learner who has paged back
+  /// can have later ones too, but this page's run doesn't test those.
   mutating func takePredictions(askedBefore position: PagePosition, in outline: LessonOutline) -> [String] {
-    let asked = outline.entries(before: position).compactMap(\.page.question?.id)
-    let due = unscored.filter(asked.contains)
-    unscored.removeAll(where: due.contains)
-    return due
+    let earlierQuestions = outline.entries(before: position).compactMap(\.page.question?.id)
+    let duePredictions = unscored.filter(earlierQuestions.contains)
+    unscored.removeAll(where: duePredictions.contains)
+    return duePredictions
   }
 
-  /// Returns the ids of the answered predictions up to and including a page that no earlier page scores.
+  /// Returns the ids of the answered predictions that are still waiting for a run when the learner reaches a
+  /// page, including the page's own.
   private func pendingPredictions(at position: PagePosition, in outline: LessonOutline) -> [String] {
     var pending: [String] = []
     for entry in outline.entries where entry.position <= position {

@@ -1,6 +1,7 @@
-/// Statistics on all answers ever given: the chosen options, and how sure and how right they were.
+/// Statistics over a learner's answers: which options they chose, and how well their confidence matched their
+/// accuracy.
 package struct AnswerStats: Equatable, Sendable {
-  /// A question, either in its lesson or in the review, because the two are counted separately.
+  /// The answers to one question. Answers given in the lesson and in reviews are tallied separately.
   package struct Question: Equatable, Sendable {
     package let lesson: String
     package let question: String
@@ -8,34 +9,37 @@ package struct AnswerStats: Equatable, Sendable {
     /// The options that were chosen at least once, ordered by their numbers.
     package var options: [Option] = []
   }
+
+  /// The tally for one option of a question.
   package struct Option: Equatable, Sendable {
     package let option: Int
     package let isRight: Bool
-    /// How often the option was chosen, by confidence: as a guess, as "think so", and with certainty.
+    /// How often the option was chosen at each confidence level, from a guess to certain.
     package var counts = [0, 0, 0]
-    /// How often it was chosen without a confidence.
+    /// How often it was chosen without a confidence rating.
     package var unrated = 0
   }
-  /// The number of right answers among all answers of one confidence.
+
+  /// The learner's accuracy at one confidence level.
   package struct Calibration: Equatable, Sendable {
     package let sure: Int
     package var right = 0
     package var count = 0
-    /// The percentage of right answers, rounded; nil without answers.
+    /// The percentage of correct answers, rounded to the nearest integer, or nil if there are no answers.
     package var percent: Int? { count == 0 ? nil : (right * 200 + count) / (count * 2) }
   }
 
-  /// The questions in the order of their first answers.
+  /// The questions, in the order they were first answered.
   package private(set) var questions: [Question] = []
-  /// One entry for each confidence: a guess, "think so", and certainty.
+  /// One entry per confidence level, from a guess to certain.
   package private(set) var calibration = (1...3).map { Calibration(sure: $0) }
 
   package init(_ answers: [Progress.Answer]) {
     for answer in answers {
       count(answer)
-      guard let sure = answer.sure else { continue }
-      calibration[sure - 1].count += 1
-      if answer.isRight { calibration[sure - 1].right += 1 }
+      guard let confidence = answer.sure else { continue }
+      calibration[confidence - 1].count += 1
+      if answer.isRight { calibration[confidence - 1].right += 1 }
     }
     for index in questions.indices {
       questions[index].options.sort { ($0.option, $0.isRight ? 0 : 1) < ($1.option, $1.isRight ? 0 : 1) }
@@ -44,25 +48,25 @@ package struct AnswerStats: Equatable, Sendable {
 
   private mutating func count(_ answer: Progress.Answer) {
     let isReview = answer.occasion?.kind == .review
-    let place =
+    let questionIndex =
       questions.firstIndex {
         ($0.lesson, $0.question, $0.isReview) == (answer.lesson, answer.question, isReview)
       } ?? questions.count
-    if place == questions.count {
+    if questionIndex == questions.count {
       questions.append(Question(lesson: answer.lesson, question: answer.question, isReview: isReview))
     }
-    // An edited lesson may have made another option the right one, so right and wrong are counted separately.
-    let option =
-      questions[place].options.firstIndex {
+    // Editing a lesson can change which option is correct, so right and wrong answers are tallied separately.
+    let optionIndex =
+      questions[questionIndex].options.firstIndex {
         ($0.option, $0.isRight) == (answer.option, answer.isRight)
-      } ?? questions[place].options.count
-    if option == questions[place].options.count {
-      questions[place].options.append(Option(option: answer.option, isRight: answer.isRight))
+      } ?? questions[questionIndex].options.count
+    if optionIndex == questions[questionIndex].options.count {
+      questions[questionIndex].options.append(Option(option: answer.option, isRight: answer.isRight))
     }
-    if let sure = answer.sure {
-      questions[place].options[option].counts[sure - 1] += 1
+    if let confidence = answer.sure {
+      questions[questionIndex].options[optionIndex].counts[confidence - 1] += 1
     } else {
-      questions[place].options[option].unrated += 1
+      questions[questionIndex].options[optionIndex].unrated += 1
     }
   }
 }

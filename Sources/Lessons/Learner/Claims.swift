@@ -1,14 +1,16 @@
 import Sessions
 
-/// What the learner has said of a run. A new claim replaces an earlier one about the same thing.
+/// The claims that the learner has made about a run. A new claim replaces an earlier one on the same subject.
 struct Claims: Equatable, Sendable {
-  /// The claims in the order in which their subjects were first spoken of.
+  /// The claims, in the order their subjects first came up.
   private(set) var all: [JudgedClaim] = []
 
   mutating func note(_ claim: JudgedClaim) {
-    let isSame = { (other: JudgedClaim) in
-      other.claim.verb == claim.claim.verb && other.subject == claim.subject
+    if let index = all.firstIndex(where: { $0.claim.verb == claim.claim.verb && $0.subject == claim.subject })
+    {
+      all[index] = claim
+    } else {
+      all.append(claim)
     }
-    if let index = all.firstIndex(where: isSame) { all[index] = claim } else { all.append(claim) }
   }
 }

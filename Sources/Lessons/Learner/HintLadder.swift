@@ -9,11 +9,12 @@ struct HintLadder: Sendable {
 
   init(_ page: Page) {
     rungs = page.hints.flatMap(\.ladder)
-    // The commands assume a fresh run, and the learner has probably changed theirs.
-    guard page.hasOwnRun, let last = rungs.last, last.hasPrefix(":"), !last.hasPrefix(Self.reset) else {
+    // The hint's commands assume a fresh run, and the learner has probably changed theirs, so reset first.
+    guard page.hasOwnRun, let lastHint = rungs.last, lastHint.hasPrefix(":"), !lastHint.hasPrefix(Self.reset)
+    else {
       return
     }
-    rungs[rungs.count - 1] = Self.reset + Self.separator + last.dropFirst()
+    rungs[rungs.count - 1] = Self.reset + Self.separator + lastHint.dropFirst()
   }
 
   var isEmpty: Bool { rungs.isEmpty }
@@ -21,18 +22,19 @@ struct HintLadder: Sendable {
   /// The hints that the learner has asked for.
   var shown: [String] { Array(rungs.prefix(shownCount)) }
 
-  /// The commands of the last hint; empty if that hint is prose.
+  /// The commands in the last hint, or an empty array if that hint is prose.
   var commands: [String] {
-    guard let rung = rungs.last, rung.hasPrefix(":") else { return [] }
-    return rung.dropFirst().split(separator: Self.separator).map(String.init)
+    guard let lastHint = rungs.last, lastHint.hasPrefix(":") else { return [] }
+    return lastHint.dropFirst().split(separator: Self.separator).map(String.init)
   }
-  /// Whether the command that was handed out most recently is the last one.
+
+  /// Whether `nextCommand()` has just returned the last command.
   var hasHandedOutAll: Bool { handedOutCount > 0 && handedOutCount.isMultiple(of: commands.count) }
 
   mutating func showNext() { shownCount += 1 }
 
-  /// Returns the next command of the last hint, such as `crash n2`, then `heal`, and then the first again.
-  /// Returns nil if that hint has no commands or isn't shown yet.
+  /// Returns the next command from the last hint, wrapping around at the end. Returns nil if that hint is
+  /// prose or hasn't been revealed.
   mutating func nextCommand() -> String? {
     let commands = commands
     guard !commands.isEmpty, !hasMore else { return nil }

@@ -13,7 +13,8 @@ package enum LessonEdit: Equatable, Sendable {
   /// The recording has no fingerprint, so anything may have changed.
   case unknown
 
-  /// Compares a recorded step with the lesson as it is now. Returns nil if nothing it depends on has changed.
+  /// Compares a recorded step with the current lesson. Returns nil if nothing that affects the step has
+  /// changed.
   package init?(since recorded: LessonStep, in lesson: Lesson) {
     guard let index = lesson.steps.firstIndex(where: { $0.id == recorded.step }) else {
       self = .stepRemoved
@@ -25,13 +26,19 @@ package enum LessonEdit: Equatable, Sendable {
     }
     let new = lesson.fingerprint(ofStep: index)
     guard old != new else { return nil }
-    self = old.scenario != new.scenario ? .scenario : old.runs != new.runs ? .runs : .text
+    if old.scenario != new.scenario {
+      self = .scenario
+    } else if old.runs != new.runs {
+      self = .runs
+    } else {
+      self = .text
+    }
   }
 
   /// Whether the recorded run is still one that the lesson could have produced.
   package var keepsRun: Bool { self == .text }
 
-  /// One sentence, without a period, that says what changed.
+  /// A one-sentence description of the change, without a final period.
   package var sentence: String {
     switch self {
     case .text: "This step's text has changed since you left"
@@ -44,7 +51,7 @@ package enum LessonEdit: Equatable, Sendable {
 }
 
 extension Lesson {
-  /// Returns a step as a recording refers to it.
+  /// Returns the reference to a step that's stored in recordings.
   func place(ofStep index: Int) -> LessonStep {
     LessonStep(lesson: header.id, step: steps[index].id, fingerprint: fingerprint(ofStep: index))
   }
@@ -56,20 +63,20 @@ extension Lesson {
       text: steps[index].sourceHash)
   }
 
-  /// Describes everything on a page that decides what its run can contain.
+  /// Returns, as lines to hash, everything on a page that affects its run.
   private func runSetup(of page: Page) -> [String] {
-    let text = CommandText(roster: scenario.roster)
+    let printer = CommandText(roster: scenario.roster)
     var lines = page.runName.map { [$0] } ?? []
     switch page.task {
     case .run(let run): lines += ScenarioText.print(scenario(of: run)) + [Position(end(of: run)).text]
-    case .contrast(let contrast): lines += [contrast.original, text.print(contrast.command)]
+    case .contrast(let contrast): lines += [contrast.original, printer.print(contrast.command)]
     default: break
     }
-    if let allowed = page.allowed {
-      lines += allowed.commands.sorted()
-      if let setting = allowed.setting { lines.append(text.print(setting)) }
-      lines += allowed.workload.map { "\($0.position.text) \(text.print($0.content))" }
-      if allowed.keepsSettings { lines.append("keep settings") }
+    if let activity = page.allowed {
+      lines += activity.commands.sorted()
+      if let setting = activity.setting { lines.append(printer.print(setting)) }
+      lines += activity.workload.map { "\($0.position.text) \(printer.print($0.content))" }
+      if activity.keepsSettings { lines.append("keep settings") }
     }
     return lines
   }

@@ -2,24 +2,27 @@ import Conditions
 import Engine
 import Sessions
 
-/// Evaluates a page's conditions after every event, because a state can be over before the next frame.
+/// Evaluates a page's conditions after every event, since a condition can hold too briefly for any frame to
+/// catch it.
 struct LessonObserver: Observer {
+  /// A watch and its evaluation state. It fires at most once per run.
   struct Watcher: Sendable {
     let watch: Watch
     var evaluator: Evaluator
     var hasFired = false
   }
-  /// The evaluators of the goal's parts, in order.
+
+  /// One evaluator for each part of the goal.
   var parts: [Evaluator]
-  /// The values of the parts that read other runs; nil for the others. `update` sets them.
+  /// The cached result of each part that queries other runs, and nil for the rest. `update` refreshes them.
   var answers: [Bool?]
   var watchers: [Watcher]
-  /// The columns of the table of runs, evaluated for this run.
+  /// One evaluator for each column in the table of runs.
   private(set) var columns: [Evaluator]
   var evidence: LearnerState
-  /// Whether all parts held at the same time at least once in this run.
+  /// Whether all parts of the goal have held simultaneously at some point in this run.
   private(set) var isReached = false
-  /// The sentence of a watch that has fired. It stays until `LessonRun.takeAlert` removes it.
+  /// The message of a watch that has fired, until `LessonRun.takeAlert` clears it.
   var alert: String?
 
   init(goal: Goal?, watches: [Watch], columns: [RunColumn] = [], evidence: LearnerState) {
@@ -29,6 +32,7 @@ struct LessonObserver: Observer {
     watchers = watches.map { Watcher(watch: $0, evaluator: Evaluator($0.condition)) }
     self.evidence = evidence
   }
+
   var wantsPause: Bool { alert != nil }
 
   mutating func observe(_ world: any World) {
@@ -43,7 +47,8 @@ struct LessonObserver: Observer {
     check(world)
   }
 
-  /// Rechecks the goal between events, since the learner's actions, other runs or time alone can reach it.
+  /// Rechecks the goal between events, since the learner's actions, other runs or the passage of time can
+  /// also satisfy it.
   mutating func update(in world: any World, evidence: LearnerState, runs: BookmarkedRuns) {
     self.evidence = evidence
     for index in parts.indices where answers[index] == false {
@@ -52,18 +57,20 @@ struct LessonObserver: Observer {
     check(world)
   }
 
-  /// Whether each part of the goal holds now.
+  /// Returns whether each part of the goal currently holds.
   func marks(_ world: any World) -> [Bool] { parts.indices.map { holds($0, in: world) } }
+
   private func holds(_ part: Int, in world: any World) -> Bool {
     answers[part] ?? parts[part].holds(in: world, evidence: evidence)
   }
+
   mutating func check(_ world: any World) {
     guard !isReached, !parts.isEmpty else { return }
     isReached = parts.indices.allSatisfy { holds($0, in: world) }
   }
 }
 
-/// The bookmarked runs of a session. Each evaluation of a condition replays the run.
+/// Exposes a session's bookmarked runs to conditions. Every evaluation replays the run.
 struct BookmarkedRuns: Runs {
   let runs: [Run]
   var names: [String] { runs.map(\.name) }
@@ -74,28 +81,29 @@ struct BookmarkedRuns: Runs {
 }
 
 extension Run {
-  /// Replays the run, and returns the value of each condition at its end.
+  /// Replays the run and returns the final value of each condition.
   func finalValues(
     of conditions: [CheckedCondition], among runs: (any Runs)? = nil, mostEvents: Int = .max
   ) -> [Value] {
-    // A replay is faster without an observer, and only a traced condition needs one.
+    // Replays are faster without an observer, and only conditions that depend on the trace need one.
     let observer = conditions.contains(where: \.needsTrace) ? FollowedConditions(conditions) : nil
     let playback = Playback(playing: self, mostEvents: mostEvents, observer: observer)
-    let followed = (playback.observer as? FollowedConditions)?.evaluators ?? conditions.map(Evaluator.init)
-    let evidence = evidence(for: conditions)
-    return followed.map { $0.value(in: playback.world, evidence: evidence, runs: runs) }
+    let evaluators = (playback.observer as? FollowedConditions)?.evaluators ?? conditions.map(Evaluator.init)
+    let state = evidence(for: conditions)
+    return evaluators.map { $0.value(in: playback.world, evidence: state, runs: runs) }
   }
 
-  /// What the commands of the run say of the learner. They are only printed if a condition asks for that.
+  /// Returns the learner state implied by the run's commands. Printing the commands takes time, so it's
+  /// skipped unless a condition needs them.
   func evidence(for conditions: [CheckedCondition]) -> LearnerState {
     LearnerState(verbs: conditions.contains(where: \.readsEvidence) ? verbs : [])
   }
 
   /// The names of all commands in this run, in the form that conditions use.
   package var verbs: [String] {
-    let text = CommandText(roster: scenario.roster)
+    let printer = CommandText(roster: scenario.roster)
     return (scenario.script + commands).map {
-      text.print($0.content).split(separator: " ").first.map(String.init) ?? ""
+      printer.print($0.content).split(separator: " ").first.map(String.init) ?? ""
     }
   }
 }

@@ -8,8 +8,9 @@ struct PagePosition: Hashable, Comparable, Sendable {
   static func < (lhs: Self, rhs: Self) -> Bool { (lhs.step, lhs.page) < (rhs.step, rhs.page) }
 }
 
-/// Every page of a lesson, in the order of the file.
+/// Every page of a lesson, in file order.
 struct LessonOutline: Sendable {
+  /// A page and its position in the lesson.
   struct Entry: Sendable {
     let position: PagePosition
     let page: Page
@@ -36,10 +37,11 @@ struct LessonOutline: Sendable {
   /// Returns the pages from a prediction through the one that scores it. The result is empty for a quiz, and
   /// for a prediction that nothing scores.
   func entries(testing question: String) -> ArraySlice<Entry> {
-    let rest = entries.drop { $0.page.question?.id != question }
-    guard rest.first?.page.isPrediction == true, let test = rest.firstIndex(where: \.page.scoresPredictions)
+    let remaining = entries.drop { $0.page.question?.id != question }
+    guard remaining.first?.page.isPrediction == true,
+      let scoringIndex = remaining.firstIndex(where: \.page.scoresPredictions)
     else { return [] }
-    return rest[...test]
+    return remaining[...scoringIndex]
   }
 
   func hasRun(before position: PagePosition) -> Bool {

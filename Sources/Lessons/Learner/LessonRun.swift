@@ -2,18 +2,18 @@ import Conditions
 import Engine
 import Sessions
 
-/// A learner's way through a lesson: the current page, the answers, and the goals reached so far.
+/// A learner's visit to a lesson: the current page, their answers, and the goals they've reached.
 ///
-/// Every change is in this file, and `LessonRunQueries.swift` has what the screen reads. A run changes only
-/// the session that its methods receive, and reads no clock.
+/// This file has all the mutating methods, and `LessonRunQueries.swift` has the queries that the UI reads.
+/// The only side effects are on the session that a method receives. Nothing here reads a clock.
 package struct LessonRun: Sendable {
   package let lesson: Lesson
-  /// Whether every page and paragraph is shown whatever was skipped, so that an author can read them.
+  /// Whether to show every page and paragraph even after a skipped task, so that an author can proofread.
   package let isPreview: Bool
-  /// Whether the learner plays only the stretch goal, as the test of a chapter.
+  /// Whether the learner is playing only the stretch goal, to test out of the chapter.
   package private(set) var isTestOut = false
   package private(set) var isFinished = false
-  /// The result of the lesson's scorecard; nil without one, and until the lesson is finished.
+  /// The scorecard's result, or nil if the lesson has no scorecard or isn't finished.
   package private(set) var grade: Scorecard.Grade?
 
   let outline: LessonOutline
@@ -24,9 +24,9 @@ package struct LessonRun: Sendable {
   private(set) var sheet = AnswerSheet()
   private(set) var tasks = TaskRecord()
   private(set) var runs = PageRuns()
-  /// The indices of the steps that led to this one, for the way back.
+  /// The indices of the steps that led to this one, which going back retraces.
   private(set) var path: [Int] = []
-  /// The real time since the learner last pressed a key.
+  /// The wall-clock time since the learner last pressed a key.
   private(set) var idleTime = Duration.zero
 
   package init(_ lesson: Lesson, mostEvents: Int = LessonLimits.events, isPreview: Bool = false) {
@@ -37,10 +37,10 @@ package struct LessonRun: Sendable {
     stepState = StepState(0, of: self.lesson)
   }
 
-  /// Returns the session with which a lesson begins.
+  /// Creates a fresh session for a lesson.
   package static func session(for lesson: Lesson) -> Session { Session(lesson.scenario) }
 
-  /// Restores the answers and goals that the progress file has for this lesson.
+  /// Restores the answers and goals that were saved for this lesson.
   package mutating func restore(_ progress: Progress) {
     sheet.restore(progress.answers(in: lesson.header.id))
     tasks.earlierGoals = progress.goals(in: lesson.header.id)
@@ -59,7 +59,7 @@ package struct LessonRun: Sendable {
     open(page: 0, in: &session)
   }
 
-  /// Plays the runs of earlier steps for a learner who begins in the middle, because pages refer to them.
+  /// Plays the earlier runs that later pages refer to, for a learner who starts partway through the lesson.
   private mutating func playRuns(ofStepsBefore end: Int, in session: inout Session) {
     let names = lesson.runs(neededFrom: end)
     for entry in outline.entries where entry.position.step < end {
@@ -73,7 +73,7 @@ package struct LessonRun: Sendable {
     }
   }
 
-  /// Opens only the stretch goal of the lesson. Returns false if the lesson has none.
+  /// Opens the stretch goal on its own, for testing out. Returns false if the lesson has none.
   package mutating func openStretch(in session: inout Session) -> Bool {
     guard let stretch = outline.entries.first(where: \.page.isStretch)?.position else { return false }
     isTestOut = true
@@ -82,8 +82,8 @@ package struct LessonRun: Sendable {
     return true
   }
 
-  /// Continues a recorded run that the session has already opened. It finds the page that played the run, and
-  /// takes the learner's actions from the recording.
+  /// Resumes a recorded run that's already open in the session. This moves to the page that started the run
+  /// and recovers the learner's actions from the recording.
   package mutating func resume(step id: String, from recording: Recording, in session: inout Session) {
     stepState = StepState(lesson.steps.firstIndex { $0.id == id } ?? 0, of: lesson)
     stepState.pageIndex = pages.firstIndex { $0.begins(runNamed: session.name) } ?? 0
@@ -100,9 +100,9 @@ package struct LessonRun: Sendable {
     watchAgain(&session)
   }
 
-  /// Opens a page of the current step.
+  /// Opens a page of the current step. The index is clamped to the step's pages.
   ///
-  /// - Parameter afresh: Whether the page's run begins again even if it was played before.
+  /// - Parameter restartingRun: Whether to start the page's run over even if it has already been played.
   package mutating func open(page index: Int, in session: inout Session, afresh: Bool = false) {
     let wasRunChanged = pageState.hasChangedRun
     stepState.pageIndex = min(max(0, index), pages.count - 1)
@@ -114,9 +114,9 @@ package struct LessonRun: Sendable {
       begin(lesson.scenario(of: run), named: run.name, in: &session)
     } else if page.isStretch, page.allowed == nil {
       begin(lesson.scenario, named: "stretch", in: &session)
-    } else if let allowed = page.allowed, let name = allowed.reset {
-      let preceding = runs.settingsSource(for: position, in: outline, session: session)
-      begin(lesson.scenario(for: allowed, after: preceding), named: name, in: &session)
+    } else if let activity = page.allowed, let name = activity.reset {
+      let settingsSource = runs.settingsSource(for: position, in: outline, session: session)
+      begin(lesson.scenario(for: activity, after: settingsSource), named: name, in: &session)
     } else {
       showEarlierRun(discardingChanges: wasRunChanged, in: &session)
     }
@@ -124,7 +124,7 @@ package struct LessonRun: Sendable {
     pageState.wasDoneAtOnce = stage == .done
   }
 
-  /// Shows the run that was played on this page before.
+  /// Reopens the run from an earlier visit to this page.
   private mutating func show(played run: Run, in session: inout Session) {
     session.open(run, observer: observer)
     switch page.task {
@@ -136,9 +136,10 @@ package struct LessonRun: Sendable {
     }
   }
 
-  /// Shows the end of the run that the page refers to. If the learner has played it further, that stays.
+  /// Shows the end of the earlier run that this page refers to. If the learner has played past that point,
+  /// the extra time is preserved.
   private mutating func showEarlierRun(discardingChanges: Bool, in session: inout Session) {
-    guard let (run, isOwn) = runs.latest(before: position, in: outline) else {
+    guard let (run, isLearnerRun) = runs.latest(before: position, in: outline) else {
       if page.isReadOnly, !outline.hasRun(before: position) { pageState.earlierRunEnd = .zero }
       return
     }
@@ -149,14 +150,14 @@ package struct LessonRun: Sendable {
     } else if session.now < session.end {
       session.seek(to: session.end)
     }
-    if page.isReadOnly, !isOwn { pageState.earlierRunEnd = run.end.instant }
+    if page.isReadOnly, !isLearnerRun { pageState.earlierRunEnd = run.end.instant }
   }
 
   private func begin(_ scenario: Scenario, named name: String, in session: inout Session) {
     session.begin(scenario, name: name, observer: observer)
   }
 
-  /// Nil if there's nothing to evaluate, so that such a page doesn't have to replay its run.
+  /// A new observer for the page's conditions. It's nil if there are none, which saves replaying the run.
   private var observer: LessonObserver? {
     if goal == nil, step.watches.isEmpty, columns.isEmpty { return nil }
     return LessonObserver(goal: goal, watches: step.watches, columns: columns, evidence: evidence)
@@ -164,7 +165,10 @@ package struct LessonRun: Sendable {
 
   // MARK: Turning pages
 
-  /// Goes on to the next page. If something is missing, it returns a sentence that says what.
+  /// Moves to the next page. If the task is still open, the first call finishes the run or warns the learner
+  /// instead.
+  ///
+  /// - Returns: A message for the learner if the page didn't change, or nil if it did.
   package mutating func next(in session: inout Session) -> String? {
     if stage == .open, runEnd != nil {
       finishRun(in: &session)
@@ -175,25 +179,28 @@ package struct LessonRun: Sendable {
       pageState.wasWarned = true
       return page.reminder
     }
-    let isSkip = stage == .open && page.isSkippable
-    var leavesOut = isSkip && skipTask()
+    let isSkipping = stage == .open && page.isSkippable
+    var didOmitContent = isSkipping && skipTask()
     leavePage(&session)
     openNext(in: &session)
     while !isFinished, isPageEmpty(in: session) {
-      leavesOut = isSkip
+      didOmitContent = isSkipping
       openNext(in: &session)
     }
-    pageState.followsSkip = leavesOut
+    pageState.followsSkip = didOmitContent
     if isFinished, !isTestOut { grade = lesson.scorecard?.grade(scorecardRun) }
     return nil
   }
 
-  /// Goes back to the previous page of the lesson.
+  /// Moves to the previous page.
   package mutating func previous(in session: inout Session) {
-    let returnsToTask = isFinished && tasks.skipped.contains(position)
+    let returnsToSkippedTask = isFinished && tasks.skipped.contains(position)
     isFinished = false
     grade = nil
-    if returnsToTask { return open(page: pageIndex, in: &session) }
+    if returnsToSkippedTask {
+      open(page: pageIndex, in: &session)
+      return
+    }
     leavePage(&session)
     repeat { openPrevious(in: &session) } while isPageEmpty(in: session) && position != .first
   }
@@ -203,9 +210,9 @@ package struct LessonRun: Sendable {
       isFinished = true
     } else if pageIndex + 1 < pages.count, !endsStep(at: pageIndex) {
       open(page: pageIndex + 1, in: &session)
-    } else if let next = nextStep(in: session) {
+    } else if let id = nextStep(in: session) {
       let extendedPath = path + [stepIndex]
-      open(step: next, in: &session)
+      open(step: id, in: &session)
       path = extendedPath
     } else {
       isFinished = true
@@ -213,7 +220,10 @@ package struct LessonRun: Sendable {
   }
 
   private mutating func openPrevious(in session: inout Session) {
-    if pageIndex > 0 { return open(page: pageIndex - 1, in: &session) }
+    if pageIndex > 0 {
+      open(page: pageIndex - 1, in: &session)
+      return
+    }
     // A step that a branch jumped over is skipped on the way back, too.
     guard let index = path.popLast() ?? (stepIndex > 0 ? stepIndex - 1 : nil) else { return }
     stepState = StepState(index, of: lesson)
@@ -221,28 +231,28 @@ package struct LessonRun: Sendable {
     open(page: pages.indices.first(where: endsStep) ?? pages.count - 1, in: &session)
   }
 
-  /// Returns the id of the first branch whose condition holds, or else that of the following step.
+  /// Returns the target of the first branch whose condition holds, or else the id of the following step.
   private func nextStep(in session: Session) -> String? {
-    let evidence = evidenceWithGoals
-    let branch = step.branches.first { Evaluator($0.condition).holds(in: session.world, evidence: evidence) }
+    let state = evidenceWithGoals
+    let branch = step.branches.first { Evaluator($0.condition).holds(in: session.world, evidence: state) }
     return branch?.step ?? lesson.steps.dropFirst(stepIndex + 1).first?.id
   }
 
-  /// Whether the step ends early at a page. The rest of a step is the outcome of its goal, replay or wait, so
-  /// skipping the task skips the rest too.
+  /// Whether the step ends early at a page. The pages after a goal, replay or wait discuss its outcome, so
+  /// skipping the task skips them too.
   private func endsStep(at index: Int) -> Bool {
     !isPreview && !tasks.isCompleted(pages[index], at: PagePosition(step: stepIndex, page: index))
   }
 
-  /// Records that the page's task is being skipped. Returns whether that leaves out a page or a verdict.
+  /// Marks the page's task as skipped. Returns whether the learner misses a page or a prediction's result.
   private mutating func skipTask() -> Bool {
     tasks.skipped.insert(position)
-    let untested = sheet.takePredictions(askedBefore: position, in: outline)
-    return !untested.isEmpty || pageIndex + 1 < pages.count && endsStep(at: pageIndex)
+    let untestedPredictions = sheet.takePredictions(askedBefore: position, in: outline)
+    return !untestedPredictions.isEmpty || pageIndex + 1 < pages.count && endsStep(at: pageIndex)
   }
 
-  /// Whether the page has nothing to show: its goal was reached by earlier runs, or all its prose is left out
-  /// and it has at most a quiz about that prose.
+  /// Whether the page has nothing to show, either because earlier runs already reached its goal, or because
+  /// all of its prose is hidden and its only task, if any, is a quiz about that prose.
   private func isPageEmpty(in session: Session) -> Bool {
     switch page.task {
     case .goal: wasDoneAtOnce && !page.hasOwnRun && page.prose.isEmpty && scored.isEmpty
@@ -251,31 +261,32 @@ package struct LessonRun: Sendable {
     }
   }
 
-  /// Keeps the learner's own run under its name when the learner leaves the page.
+  /// Saves the learner's run, if the page has one, before moving to another page.
   private mutating func leavePage(_ session: inout Session) {
     if stage == .done { tasks.skipped.remove(position) }
     guard goal != nil || page.task == .act, page.allowed?.reset != nil else { return }
-    // A reached goal has kept its run already, unless settings can still be changed afterward.
+    // Reaching the goal already saved the run, but on a settings-only page it may have changed since.
     guard stage == .open || page.allowed?.holdsTime == true, !session.branches.commands.isEmpty else {
       return
     }
-    // Replays and values that name this run expect it to have reached its goal.
+    // Replays and live values that refer to this run assume that it reached its goal.
     if stage == .done || goal == nil { session.bookmark(session.name) }
     runs.record(session.kept(as: session.name), at: position)
   }
 
   // MARK: Restarting
 
-  /// Begins the step again from the scenario's start, with the same seed.
+  /// Restarts the page's run from the beginning of the scenario, with the same seed.
   package mutating func restart(in session: inout Session) {
     if stage == .open, goal != nil { stepState.tries += 1 }
     stepState.actions = LearnerActions()
     session.note(lesson: place)
     pageState.replayEnd = nil
-    let isOwn = page.allowed?.reset != nil || goal != nil
-    if !isOwn, let index = pages[..<pageIndex].lastIndex(where: \.beginsRun) {
-      // This page only asks about an earlier run, so the page of that run is opened again.
-      return open(page: index, in: &session, afresh: true)
+    let isLearnerRun = page.allowed?.reset != nil || goal != nil
+    if !isLearnerRun, let index = pages[..<pageIndex].lastIndex(where: \.beginsRun) {
+      // This page only discusses an earlier run, so go back to the page that started it.
+      open(page: index, in: &session, afresh: true)
+      return
     }
     if case .run(let run) = page.task {
       pageState.stage = .open
@@ -289,7 +300,7 @@ package struct LessonRun: Sendable {
     watchAgain(&session)
   }
 
-  /// Begins the learner's own run again with another number of nodes, which no command changes in a run.
+  /// Restarts the learner's run with a setting that can't change mid-run, such as the number of nodes.
   package mutating func begin(with setting: Command, in session: inout Session) {
     stepState.actions = LearnerActions()
     session.note(lesson: place)
@@ -298,38 +309,38 @@ package struct LessonRun: Sendable {
     watchAgain(&session)
   }
 
-  /// Restores the commands and claims from before a restart, because the restart was undone.
-  package mutating func takeBackRestart(from before: LessonRun, in session: inout Session) {
-    stepState.actions = before.stepState.actions
+  /// Restores the commands and claims that a restart cleared.
+  package mutating func takeBackRestart(from snapshot: LessonRun, in session: inout Session) {
+    stepState.actions = snapshot.stepState.actions
     watchAgain(&session)
   }
 
   // MARK: Questions and hints
 
-  /// Picks an option of the open question by its number on the screen.
+  /// Selects an option of the open question by its on-screen number, counting from 1.
   package mutating func pick(_ option: Int) {
     guard let question = page.question, stage == .open else { return }
     if (1...question.options.count).contains(option) { pageState.picked = option }
     pageState.wasWarned = false
   }
 
-  /// Rates the picked option from 1 (a guess) to 3 (certain). Nil removes the rating.
+  /// Sets the confidence in the selected option, from 1 (a guess) to 3 (certain). Pass nil to clear it.
   package mutating func rate(_ confidence: Int?) {
     if isQuestionOpen, picked != nil { pageState.confidence = confidence }
   }
 
-  /// Removes the pick, so that the learner can choose again.
+  /// Clears the selection, so that the learner can choose again.
   package mutating func unpick() {
     guard stage == .open else { return }
     pageState.picked = nil
     pageState.confidence = nil
   }
 
-  /// Commits the picked option. If something is missing, it returns a sentence that says what.
+  /// Submits the selected option. Returns a reminder if nothing is selected.
   package mutating func commit(in session: inout Session) -> String? {
     guard case .question(let question, let isPrediction) = page.task, stage == .open else { return nil }
-    guard let picked else { return page.reminder }
-    let option = question.options[picked - 1]
+    guard let number = picked else { return page.reminder }
+    let option = question.options[number - 1]
     let answer = Answer(question: question.id, option: option.number, sure: sure, isRight: option.isRight)
     sheet.record(answer, isPrediction: isPrediction)
     pageState.stage = .done
@@ -337,7 +348,7 @@ package struct LessonRun: Sendable {
     return nil
   }
 
-  /// Shows one more hint. If there is none, it returns a sentence that says so.
+  /// Reveals the next hint. Returns a message if there isn't one.
   package mutating func hint() -> String? {
     guard !pageState.hints.isEmpty else { return "There is no hint on this page." }
     guard pageState.hints.hasMore else { return "That was the last hint." }
@@ -346,12 +357,12 @@ package struct LessonRun: Sendable {
     return nil
   }
 
-  /// Returns the next command of the last hint; nil if that hint has no commands or isn't shown yet.
+  /// Returns the next command from the last hint, or nil if that hint is prose or hasn't been revealed.
   package mutating func handOutCommand() -> String? { pageState.hints.nextCommand() }
 
-  // MARK: Following the run
+  // MARK: Tracking the run
 
-  /// Records that the learner gave a command.
+  /// Records that the learner ran a command.
   package mutating func note(verb: String, in session: inout Session) {
     if playEnd != nil, CommandText.names.contains(verb) { pageState.hasChangedRun = true }
     stepState.actions.record(verb: verb)
@@ -359,12 +370,12 @@ package struct LessonRun: Sendable {
     refresh(&session)
   }
 
-  /// Records what the learner said of the run. Goals see it after the next `note(verb:in:)`.
+  /// Records a claim about the run. Goals don't see it until the next `record(commandName:in:)`.
   package mutating func note(_ claim: JudgedClaim) { stepState.actions.claims.note(claim) }
 
-  package mutating func note(idle: Duration) { idleTime = idle }
+  package mutating func note(idle duration: Duration) { idleTime = duration }
 
-  /// Evaluates the page's conditions over the present run, from its start and after every later event.
+  /// Reevaluates the page's conditions from the start of the current run, and then after every new event.
   package mutating func watchAgain(_ session: inout Session) {
     session.observe(with: observer)
     refresh(&session)
@@ -372,10 +383,10 @@ package struct LessonRun: Sendable {
 
   /// Updates everything that depends on the session. Call it after a command and after time has passed.
   package mutating func refresh(_ session: inout Session) {
-    let evidence = evidenceWithGoals
+    let state = evidenceWithGoals
     let bookmarks = BookmarkedRuns(runs: session.bookmarks)
     session.updateObserver { (observer: inout LessonObserver, world) in
-      observer.update(in: world, evidence: evidence, runs: bookmarks)
+      observer.update(in: world, evidence: state, runs: bookmarks)
     }
     guard stage == .open else { return }
     switch page.task {
@@ -387,8 +398,8 @@ package struct LessonRun: Sendable {
       }
       completeTask()
     case .await(let wait):
-      let isOver = Evaluator(wait.condition).holds(in: session.world, evidence: evidence, runs: bookmarks)
-      if isOver { pageState.stage = .done }
+      let isSatisfied = Evaluator(wait.condition).holds(in: session.world, evidence: state, runs: bookmarks)
+      if isSatisfied { pageState.stage = .done }
     case .run, .contrast:
       if let end = runEnd, session.now >= end || isTooLong(session) { finishRun(in: &session) }
     default: break
@@ -402,7 +413,7 @@ package struct LessonRun: Sendable {
     pageState.scored += sheet.takePredictions(askedBefore: position, in: outline)
   }
 
-  /// Returns the sentence of a watch that has just fired, and removes it from the observer.
+  /// Returns and clears the message of a watch that has just fired.
   package mutating func takeAlert(in session: inout Session) -> String? {
     var alert: String?
     session.updateObserver { (observer: inout LessonObserver, _) in
@@ -420,13 +431,13 @@ package struct LessonRun: Sendable {
     pageState.liveValues.update(conditions, in: session, context: liveValueContext)
   }
 
-  /// Plays the run of this page to its end, keeps it, and scores the predictions.
+  /// Plays this page's run to the end, saves it and scores the predictions.
   package mutating func finishRun(in session: inout Session) {
     guard let end = runEnd else { return }
-    // Watches pause a run only while it is played. Here the learner skips to its end.
+    // The learner is skipping to the end, so discard the alerts that would normally pause the run.
     while session.now < end, !isTooLong(session) {
-      let left = mostEvents - session.world.eventCount
-      guard session.advance(to: end, mostEvents: left) == .paused else { break }
+      let remainingEvents = mostEvents - session.world.eventCount
+      guard session.advance(to: end, mostEvents: remainingEvents) == .paused else { break }
       _ = takeAlert(in: &session)
     }
     if case .run(let run) = page.task { session.bookmark(run.name) }
@@ -434,8 +445,10 @@ package struct LessonRun: Sendable {
     completeTask()
   }
 
-  /// Replays the learner's run with the setting of the contrast, and shows it from its start. The end of the
-  /// replay scores the predictions. If there is nothing to replay, it returns a sentence that says so.
+  /// Replays the original run with the contrast's changed setting, and rewinds it for the learner to watch.
+  /// Predictions are scored when the replay reaches its end.
+  ///
+  /// - Returns: A message if there's nothing to replay, or nil on success.
   package mutating func replayContrast(in session: inout Session) -> String? {
     guard case .contrast(let contrast) = page.task else { return "Nothing to replay on this page." }
     guard let original = session.bookmark(named: contrast.original) else {
@@ -443,9 +456,10 @@ package struct LessonRun: Sendable {
     }
     let run = Session.replay(original, as: contrast.name, with: contrast.command)
     session.open(run, observer: observer)
-    // Pending operations get up to 10 s more, so that each is answered or times out.
-    for _ in 0..<100
-    where session.world.history.contains(where: { $0.status == .pending }) && !isTooLong(session) {
+    // Allow up to 10 s more for pending operations to get a response or time out.
+    for _ in 0..<100 {
+      let hasPendingOperations = session.world.history.contains { $0.status == .pending }
+      guard hasPendingOperations, !isTooLong(session) else { break }
       session.advance(by: .milliseconds(100))
     }
     session.bookmark(contrast.name)

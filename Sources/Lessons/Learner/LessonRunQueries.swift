@@ -2,7 +2,7 @@ import Conditions
 import Engine
 import Sessions
 
-/// The read-only interface of a lesson run. Nothing here can change it.
+/// The read-only queries that the UI uses to draw a lesson.
 extension LessonRun {
   // MARK: Position
 
@@ -12,6 +12,7 @@ extension LessonRun {
   /// The pages of the current step.
   package var pages: [Page] { stepState.pages }
   package var page: Page { stepState.pages[stepState.pageIndex] }
+  /// The current step, in the form that recordings use.
   package var place: LessonStep { lesson.place(ofStep: stepIndex) }
   package var layout: Layout { stepState.layout }
   package var columns: [RunColumn] { stepState.layout.columns }
@@ -20,40 +21,47 @@ extension LessonRun {
   // MARK: The page's task
 
   package var stage: Stage { pageState.stage }
+  /// Whether the learner got to this page by skipping a task, and missed a page or a result because of it.
   package var followsSkip: Bool { pageState.followsSkip }
+  /// Whether the task was already complete when the page opened.
   package var wasDoneAtOnce: Bool { pageState.wasDoneAtOnce }
   package var goal: Goal? { page.goal }
   package var isPrediction: Bool { page.isPrediction }
   package var isContrast: Bool { page.isContrast }
   package var hasOwnRun: Bool { page.hasOwnRun }
-  /// Whether the page waits for the learner to start the replay of a contrast.
+  /// Whether the page is waiting for the learner to start a contrast's replay.
   package var awaitsReplay: Bool { isContrast && stage == .open && runEnd == nil }
-  /// Whether the page asks for a prediction, and so the run has to wait for it.
+  /// Whether the run is on hold until the learner makes a prediction.
   package var awaitsPrediction: Bool { isPrediction && stage == .open && page.allowed == nil }
+  /// Whether any earlier page has a contrast.
   package var hasPassedContrast: Bool { outline.entries(before: position).contains(where: \.page.isContrast) }
+
+  /// Whether this step or a later one has a contrast.
   package var hasContrastAhead: Bool {
     outline.entries.contains { $0.position.step >= stepIndex && $0.page.isContrast }
   }
 
-  /// Returns the reason why the step does not permit a command; nil if it does.
-  package func refusal(of verb: String) -> String? {
+  /// Returns a message explaining why a command isn't allowed on this page, or nil if it is.
+  package func refusal(of commandName: String) -> String? {
     if awaitsPrediction { return "Make your prediction first: press an option's number." }
-    guard let allowed = page.allowed, !allowed.permits(verb) else { return nil }
-    return "This step uses \(allowed.commands.joined(separator: ", ")), so \(verb) isn't available yet."
+    guard let activity = page.allowed, !activity.permits(commandName) else { return nil }
+    return
+      "This step uses \(activity.commands.joined(separator: ", ")), so \(commandName) isn't available yet."
   }
 
-  /// Returns the parts of the page's goal, and whether each holds. All hold once the goal was reached.
+  /// Returns each part of the page's goal and whether it holds. Once the goal is reached, they all count as
+  /// holding.
   package func marks(in session: Session) -> [(label: String, holds: Bool)] {
     guard let goal else { return [] }
-    let marks = (session.observer as? LessonObserver)?.marks(session.world) ?? []
+    let results = (session.observer as? LessonObserver)?.marks(session.world) ?? []
     return goal.parts.enumerated().map { index, part in
-      (part.label, stage == .done || (marks.indices.contains(index) && marks[index]))
+      (part.label, stage == .done || (results.indices.contains(index) && results[index]))
     }
   }
 
   // MARK: Prose
 
-  /// Returns the paragraphs of the page, without those that report something that didn't happen.
+  /// Returns the page's paragraphs, omitting any that describe something that didn't happen.
   package func prose(in session: Session) -> [Paragraph] {
     if isPreview { return page.prose }
     let filter = ProseFilter(
@@ -62,25 +70,27 @@ extension LessonRun {
     return page.prose.filter { filter.allows($0, in: session) }
   }
 
-  /// Returns the present value of a live value in the prose; nil if it is missing.
-  package func value(of live: CheckedCondition, in session: Session) -> Value? {
-    pageState.liveValues.value(of: live, in: session, context: liveValueContext)
+  /// Evaluates one of the prose's live values. Returns nil if it has no value.
+  package func value(of condition: CheckedCondition, in session: Session) -> Value? {
+    pageState.liveValues.value(of: condition, in: session, context: liveValueContext)
   }
+
   var liveValueContext: LiveValues.Context {
     LiveValues.Context(
       isDone: stage == .done, readsEnd: page.isAboutFinishedRun(at: stage), evidence: evidence)
   }
 
-  /// The names in code spans of the prose, for this page first and then for earlier pages.
+  /// The identifiers in the prose's code spans, starting with this page and working backward.
   package var namesInProse: [String] {
     outline.entries.filter { $0.position <= position }.reversed().flatMap(\.page.namesInProse)
   }
+
   /// The client operations that a learner is likely to try in this step.
   package var operations: [Command] { lesson.operations(upToStep: stepIndex) }
 
   // MARK: The page's run
 
-  /// The end of the scripted run or replay on this page; nil if there is none.
+  /// The end of this page's scripted run or replay, or nil if there isn't one.
   package var runEnd: Instant? {
     switch page.task {
     case .run(let run): lesson.end(of: run)
@@ -89,19 +99,20 @@ extension LessonRun {
     }
   }
 
-  /// The time at which playback stops: the end of the run that this page shows or refers to. It is nil if the
-  /// learner may play on.
+  /// The time at which playback stops, which is the end of the run that this page shows or discusses. It's
+  /// nil if the learner may keep playing.
   package var playEnd: Instant? {
     if page.allowed?.holdsTime == true { return .zero }
     return pageState.hasChangedRun ? nil : runEnd ?? pageState.earlierRunEnd
   }
 
-  /// An estimate of how long the learner's own run will be: the longest run so far, or else the solution.
+  /// An estimate of when the learner's run will end, based on the longest run so far or else on the solution.
   package var longestEnd: Instant? {
     runs.longestEnd ?? goal?.id.flatMap(lesson.solution)?.script.until?.instant
   }
 
-  /// When the page's test ends, if it's still open. A test is a graded run whose solution has no commands.
+  /// The end of this page's graded run, if the goal is still open and its solution has no commands, which
+  /// means that the learner only has to let it play.
   package var testEnd: Instant? {
     guard stage == .open, let name = page.runName, lesson.scorecard?.runs.contains(name) == true,
       let id = page.goalID, let script = lesson.solution(of: id)?.script, script.commands.isEmpty
@@ -109,30 +120,35 @@ extension LessonRun {
     return script.until?.instant
   }
 
-  /// Whether the run has reached the maximum number of events for a lesson.
+  /// Whether the run has hit the lesson's event limit.
   package func isTooLong(_ session: Session) -> Bool { session.world.eventCount >= mostEvents }
   package var tooLong: String { "This run hit the lesson's limit of \(mostEvents) events." }
 
-  /// The sentence of the watch that last paused the run, and when it fired.
+  /// The message of the watch that last paused the run, and when it fired.
   package var pause: (sentence: String, time: Instant)? { pageState.alert }
 
-  /// The sentence of the watch that has paused the run where it is now.
+  /// Returns the message of the watch that paused the run, as long as the playhead hasn't moved since.
   package func pause(in session: Session) -> String? {
-    pageState.alert.flatMap { $0.time == session.now ? $0.sentence : nil }
+    guard let latest = pageState.alert, latest.time == session.now else { return nil }
+    return latest.sentence
   }
 
   // MARK: Questions
 
   package var answers: [Answer] { sheet.answers }
+  /// The ids of the answered predictions that no run has scored yet.
   package var unscored: [String] { sheet.unscored }
+  /// The ids of the predictions that this page's run has scored.
   package var scored: [String] { pageState.scored }
+  /// The on-screen number of the selected option, counting from 1.
   package var picked: Int? { pageState.picked }
+  /// The learner's confidence in the selected option, from 1 (a guess) to 3 (certain).
   package var sure: Int? { pageState.confidence }
   package var isQuestionOpen: Bool { page.question != nil && stage == .open }
   package func answer(to question: String) -> Answer? { sheet.answer(to: question) }
   package func question(_ id: String) -> Question? { lesson.questions.first { $0.id == id } }
 
-  /// The keys that answer the open question, and their label; nil once an option is picked.
+  /// The key hint for answering the open question, or nil once an option is selected.
   package var missing: (key: String, label: String)? {
     guard let question = page.question, stage == .open, picked == nil else { return nil }
     return ("1-\(question.options.count)", "answer")
@@ -149,7 +165,7 @@ extension LessonRun {
     }
   }
 
-  /// Whether a question may be marked right or wrong. A prediction has to wait for the run that tests it,
+  /// Whether a question can be marked right or wrong yet. A prediction has to wait for the run that tests it,
   /// and stays unmarked if that run is skipped.
   package func hasVerdict(on question: String) -> Bool {
     !unscored.contains(question)
@@ -158,14 +174,17 @@ extension LessonRun {
 
   // MARK: Hints
 
+  /// The hints that have been revealed on this page.
   package var hints: [String] { pageState.hints.shown }
   package var hasMoreHints: Bool { pageState.hints.hasMore }
+  /// The commands in the last hint, or an empty array if that hint is prose.
   package var hintCommands: [String] { pageState.hints.commands }
+  /// Whether `nextHintCommand()` has just returned the last command.
   package var hasHandedOutAll: Bool { pageState.hints.hasHandedOutAll }
-  /// Whether the page has a hint that the lesson may offer unasked.
+  /// Whether the task is open and has hints, none of which has been revealed.
   package var mayOfferHint: Bool { stage == .open && hints.isEmpty && !page.hints.isEmpty }
 
-  /// Whether the lesson offers a hint unasked, because the condition of the hint holds.
+  /// Whether to offer a hint unprompted, because its `when:` condition holds.
   package func offersHint(in session: Session) -> Bool {
     mayOfferHint
       && page.hints.compactMap(\.condition).contains {
@@ -182,35 +201,35 @@ extension LessonRun {
   /// Whether the lesson counts as done: it's finished, and its scorecard, if it has one, is passed.
   package var isPassed: Bool { isFinished && (lesson.scorecard == nil || grade?.isPassed == true) }
 
-  /// What conditions know about the learner, apart from the goals reached.
+  /// What conditions can see of the learner, except for the goals they've reached.
   package var evidence: LearnerState {
     LearnerState(
       verbs: stepState.actions.verbs, answers: answers.map { (id: $0.question, value: .int($0.option)) },
       claims: stepState.actions.claims.all, tries: stepState.tries, idle: idleTime)
   }
+
   var evidenceWithGoals: LearnerState {
-    var evidence = evidence
-    evidence.goals = reachedGoals
-    return evidence
+    var state = evidence
+    state.goals = reachedGoals
+    return state
   }
 
-  /// How many goals there are, and how many of them the learner has reached. Steps that a branch jumped
-  /// over don't count.
+  /// Counts either the stretch goals or the regular ones, ignoring steps that a branch jumped over.
   package func goalCount(stretch: Bool) -> (reached: Int, total: Int) {
-    let passed = min(path.first ?? stepIndex, stepIndex)..<stepIndex
+    let earlierSteps = min(path.first ?? stepIndex, stepIndex)..<stepIndex
     let goals = outline.entries.filter { entry in
       guard case .goal(_, isStretch: stretch) = entry.page.task else { return false }
-      return !passed.contains(entry.position.step) || path.contains(entry.position.step)
+      return !earlierSteps.contains(entry.position.step) || path.contains(entry.position.step)
     }
     return (goals.count { tasks.isCompleted($0.page, at: $0.position) }, goals.count)
   }
 
-  /// The run that the scorecard judges: the latest of its runs in which the learner reached the goal.
+  /// The run to grade: the most recent of the scorecard's runs in which the learner reached the goal.
   var scorecardRun: Run? {
-    let graded = outline.entries.filter { entry in
+    let gradedPages = outline.entries.filter { entry in
       lesson.scorecard?.runs.contains { $0 == entry.page.runName } == true
         && tasks.hasHappened(entry.page, at: entry.position)
     }
-    return runs.mostRecent(among: graded.map(\.position))
+    return runs.mostRecent(among: gradedPages.map(\.position))
   }
 }

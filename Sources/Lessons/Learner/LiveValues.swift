@@ -7,7 +7,7 @@ struct LiveValues: Sendable {
   /// What the values depend on besides the session.
   struct Context: Equatable, Sendable {
     let isDone: Bool
-    /// Whether values are read at the end of the run, wherever the playhead is.
+    /// Whether to evaluate at the end of the run rather than at the playhead.
     let readsEnd: Bool
     let evidence: LearnerState
   }
@@ -44,7 +44,7 @@ struct LiveValues: Sendable {
     }
   }
 
-  /// Returns the value of a condition, from the cache if possible; nil if the value is missing.
+  /// Returns a condition's value, from the cache if possible, or nil if it has no value.
   func value(of condition: CheckedCondition, in session: Session, context: Context) -> Value? {
     if let cached = values[condition], key == CacheKey(session, context) { return cached }
     return Self.evaluate(condition, in: session, context: context)
@@ -52,7 +52,7 @@ struct LiveValues: Sendable {
 
   private static func evaluate(_ condition: CheckedCondition, in session: Session, context: Context) -> Value?
   {
-    // Reading other runs replays them, so they are passed only if the value needs them.
+    // Querying other runs replays them, so pass them only when the condition needs them.
     let runs = condition.asksRuns ? BookmarkedRuns(runs: session.bookmarks) : nil
     let world = context.readsEnd ? session.worldAtEnd : session.world
     let value = Evaluator(condition).value(in: world, evidence: context.evidence, runs: runs)

@@ -1,17 +1,17 @@
 import Engine
 
 extension Lesson {
-  /// The lesson with the options of its questions in another order, which the scenario's seed decides.
+  /// The lesson with each question's options shuffled, using the scenario's seed.
   ///
-  /// Authors tend to write the right option at the same place. Here each place is right about equally often,
-  /// so that nobody can guess an answer from its place.
+  /// Authors tend to put the correct option in the same position every time. The shuffle makes each position
+  /// correct about equally often, so that position gives nothing away.
   var withReorderedOptions: Lesson {
     var random = Random(seed: scenario.seed, stream: "options \(header.id)")
-    var uses: [Int] = []
+    var correctCounts: [Int] = []
     var lesson = self
     for step in lesson.steps.indices {
       for block in lesson.steps[step].blocks.indices {
-        lesson.steps[step].blocks[block].content.question?.permute(&uses, with: &random)
+        lesson.steps[step].blocks[block].content.question?.permute(&correctCounts, with: &random)
       }
     }
     return lesson
@@ -19,38 +19,44 @@ extension Lesson {
 }
 
 extension Question {
-  /// Puts the right option at a place that was right least often, and the others around it.
+  /// Shuffles the options, putting the correct one in a position that has been correct least often.
   ///
-  /// - Parameter uses: How often each place was right in the questions before this one.
-  fileprivate mutating func permute(_ uses: inout [Int], with random: inout Random) {
-    if !speaksOfPlaces, let right = options.first(where: \.isRight) {
-      uses += Array(repeating: 0, count: max(0, options.count - uses.count))
-      let least = uses.prefix(options.count).min() ?? 0
-      let free = options.indices.filter { uses[$0] == least }
-      let place = free[Int(random.below(Int64(free.count)))]
+  /// - Parameter correctCounts: How often each position has been correct so far. It's updated in place.
+  fileprivate mutating func permute(_ correctCounts: inout [Int], with random: inout Random) {
+    if !speaksOfPlaces, let correctOption = options.first(where: \.isRight) {
+      correctCounts += Array(repeating: 0, count: max(0, options.count - correctCounts.count))
+      let minCount = correctCounts.prefix(options.count).min() ?? 0
+      let candidates = options.indices.filter { correctCounts[$0] == minCount }
+      let index = candidates[Int(random.below(Int64(candidates.count)))]
       options.removeAll(where: \.isRight)
       options.permute(with: &random)
-      options.insert(right, at: place)
+      options.insert(correctOption, at: index)
     }
-    if let place = options.firstIndex(where: \.isRight), uses.indices.contains(place) { uses[place] += 1 }
+    if let index = options.firstIndex(where: \.isRight), correctCounts.indices.contains(index) {
+      correctCounts[index] += 1
+    }
   }
 
-  /// The place on the screen of the option that was given as an answer, from 1; nil if there is none.
+  /// Returns the on-screen number of an answer's option, counting from 1, or nil if the option no longer
+  /// exists.
   package func place(of answer: LessonRun.Answer) -> Int? {
     options.firstIndex { $0.number == answer.option }.map { $0 + 1 }
   }
 
-  /// Whether the text may refer to the place of an option. Then the options keep their order.
+  /// Whether the text might refer to an option by its position, in which case the options mustn't be
+  /// shuffled.
   var speaksOfPlaces: Bool {
     Renaming.words(of: allText).contains { Self.placeWords.contains($0.text.lowercased()) }
   }
+
   private static let placeWords: Set = [
     "above", "below", "former", "latter", "option", "options", "oben", "unten",
   ]
 }
 
 extension Array {
-  /// Puts the elements into a random order (Fisher and Yates).
+  /// Performs a Fisher-Yates shuffle. Unlike the standard library's, its results are the same in every Swift
+  /// version.
   mutating func permute(with random: inout Random) {
     for index in indices.dropFirst().reversed() {
       swapAt(index, Int(random.below(Int64(index + 1))))

@@ -1,59 +1,68 @@
 import Engine
 import Sessions
 
-/// The part of a step that is on the screen at one time: some prose, and at most one task.
+/// One screenful of a step: some prose, followed by at most one task.
 package struct Page: Equatable, Sendable {
+  /// What the learner has to do on a page.
   package enum Task: Equatable, Sendable {
-    /// The learner only reads.
+    /// There's nothing to do but read.
     case read
-    /// A prediction is scored by the run that follows, and a quiz at once.
+    /// A prediction is scored by the run that follows it, while a quiz is scored immediately.
     case question(Question, isPrediction: Bool)
     case run(ScriptedRun)
-    /// The learner may use the allowed commands freely.
+    /// The learner experiments with the allowed commands, without a goal.
     case act
     case goal(Goal, isStretch: Bool)
     case await(Await)
     case contrast(ReplayWithChange)
   }
+
   package var prose: [Paragraph] = []
   package var task: Task = .read
-  /// The commands that the learner may use; nil allows all.
+  /// The page's `do` fence, which says what the learner may do. If it's nil, every command is allowed.
   package var allowed: Allowed?
   package var hints: [Hints] = []
 
   var goal: Goal? { if case .goal(let goal, _) = task { goal } else { nil } }
   var isPrediction: Bool { if case .question(_, isPrediction: true) = task { true } else { false } }
   var isStretch: Bool { if case .goal(_, isStretch: true) = task { true } else { false } }
-  /// The name under which it is kept that the goal was reached; nil without one.
+
+  /// The id under which the page's goal is recorded as reached, or nil if the page has no goal.
   var goalID: String? {
     guard case .goal(let goal, let isStretch) = task else { return nil }
     return goal.id ?? (isStretch ? "stretch" : nil)
   }
-  /// The name under which progress keeps that the goal was reached or the replay watched. A goal's id has no
-  /// dash, so the two can't collide.
+
+  /// The id under which the page's goal or replay is saved as completed. Goal ids can't contain a dash, so
+  /// they never collide with replay ids.
   var taskID: String? {
     if case .contrast(let contrast) = task { "replay-\(contrast.name)" } else { goalID }
   }
+
   var isContrast: Bool { if case .contrast = task { true } else { false } }
   var question: Question? { if case .question(let question, _) = task { question } else { nil } }
-  /// Whether the learner can move on without the task having happened. Enter plays a scripted run to its end,
-  /// so that always happens.
+
+  /// Whether the learner can move on without completing the task. A scripted run isn't skippable, because
+  /// Enter plays it to the end.
   var isSkippable: Bool {
     switch task {
     case .goal, .contrast, .await: true
     case .read, .question, .run, .act: false
     }
   }
+
+  /// Whether completing the task reveals the outcome of earlier predictions.
   var scoresPredictions: Bool {
     switch task {
     case .run, .goal, .contrast: true
     case .read, .question, .act, .await: false
     }
   }
-  /// Whether a run begins on this page.
+
+  /// Whether the page starts a scripted run or a fresh run for the learner.
   var beginsRun: Bool { if case .run = task { true } else { allowed?.reset != nil } }
 
-  /// The name of the run that is played, replayed or begun on this page; nil if it refers to an earlier run.
+  /// The name of the run that this page plays, replays or starts, or nil if it uses an earlier run.
   var runName: String? {
     switch task {
     case .run(let run): run.name
@@ -62,23 +71,22 @@ package struct Page: Equatable, Sendable {
     }
   }
 
-  /// Whether the page has a run of the learner's own, which can begin again at any time.
+  /// Whether the page's goal comes with a fresh run, which the learner can restart at any time.
   var hasOwnRun: Bool { goal != nil && (allowed?.reset != nil || isStretch) }
 
-  /// Whether the page permits no command that changes a run.
+  /// Whether the page is only for watching, and doesn't invite any command that changes the run.
   var isReadOnly: Bool {
     switch task {
-    case .read, .question, .run, .contrast: true
-    case .act, .await: false
+    case .read, .question, .run, .contrast: return true
+    case .act, .await: return false
     case .goal(let goal, _):
-      allowed.map { allowed in
-        allowed.reset == nil && !allowed.commands.isEmpty
-          && !allowed.commands.contains(where: CommandText.names.contains)
-      } ?? goal.parts.allSatisfy(\.condition.asksRuns)
+      guard let activity = allowed else { return goal.parts.allSatisfy(\.condition.asksRuns) }
+      return activity.reset == nil && !activity.commands.isEmpty
+        && !activity.commands.contains(where: CommandText.names.contains)
     }
   }
 
-  /// The sentence that Enter shows while the task is open.
+  /// The message to show if the learner presses Enter before completing the task.
   var reminder: String {
     switch task {
     case .read, .run: ""
@@ -90,7 +98,7 @@ package struct Page: Equatable, Sendable {
     }
   }
 
-  /// The names in the code spans of the prose.
+  /// The identifiers that appear in the prose's code spans.
   var namesInProse: [String] {
     prose.flatMap(\.spans).flatMap { span -> [String] in
       guard case .code(let text) = span else { return [] }
@@ -98,12 +106,12 @@ package struct Page: Equatable, Sendable {
     }
   }
 
-  /// Whether the scripted run or the learner's own run of that name begins on this page.
+  /// Whether this page starts the named run, either as a scripted run or as a fresh one for the learner.
   func begins(runNamed name: String) -> Bool {
     if case .run(let run) = task { run.name == name } else { allowed?.reset == name }
   }
 
-  /// Whether the prose describes the end of a run, and not the moment at the playhead.
+  /// Whether the prose describes the end of a run rather than the moment at the playhead.
   func isAboutFinishedRun(at stage: LessonRun.Stage) -> Bool {
     switch task {
     case .read, .question: true
@@ -112,11 +120,12 @@ package struct Page: Equatable, Sendable {
     }
   }
 
-  /// Splits a step into pages, in the order of its blocks.
+  /// Splits a step into pages. Each task ends a page, and the result always has at least one page.
   package static func pages(of step: Step) -> [Page] {
     var pages: [Page] = []
     var page = Page()
-    func close(_ task: Task) {
+
+    func endPage(with task: Task) {
       page.task = task
       pages.append(page)
       page = Page()
@@ -124,20 +133,29 @@ package struct Page: Equatable, Sendable {
     for block in step.blocks {
       switch block.content {
       case .say(let paragraph): page.prose.append(paragraph)
-      case .act(let allowed): page.allowed = allowed
-      case .run(let run): close(.run(run))
-      case .predict(let question): close(.question(question, isPrediction: true))
-      case .quiz(let question): close(.question(question, isPrediction: false))
-      case .goal(let goal): close(.goal(goal, isStretch: false))
-      case .stretch(let goal): close(.goal(goal, isStretch: true))
-      case .await(let wait): close(.await(wait))
-      case .contrast(let contrast): close(.contrast(contrast))
+      case .act(let activity): page.allowed = activity
+      case .run(let run): endPage(with: .run(run))
+      case .predict(let question): endPage(with: .question(question, isPrediction: true))
+      case .quiz(let question): endPage(with: .question(question, isPrediction: false))
+      case .goal(let goal): endPage(with: .goal(goal, isStretch: false))
+      case .stretch(let goal): endPage(with: .goal(goal, isStretch: true))
+      case .await(let wait): endPage(with: .await(wait))
+      case .contrast(let contrast): endPage(with: .contrast(contrast))
       case .hint(let hints):
-        if pages.isEmpty { page.hints.append(hints) } else { pages[pages.count - 1].hints.append(hints) }
+        // Hints are written after the task that they help with.
+        if pages.isEmpty {
+          page.hints.append(hints)
+        } else {
+          pages[pages.count - 1].hints.append(hints)
+        }
       case .scenario, .show, .watch, .branch, .solution, .note: break
       }
     }
-    if page.allowed != nil { close(.act) } else if !page.prose.isEmpty { close(.read) }
+    if page.allowed != nil {
+      endPage(with: .act)
+    } else if !page.prose.isEmpty {
+      endPage(with: .read)
+    }
     return pages.isEmpty ? [Page()] : pages
   }
 }
@@ -146,11 +164,14 @@ extension Step {
   package var watches: [Watch] {
     blocks.compactMap { if case .watch(let watch) = $0.content { watch } else { nil } }
   }
+
   package var branches: [Branch] {
     blocks.flatMap { block -> [Branch] in
       if case .branch(let branches) = block.content { branches } else { [] }
     }
   }
+
+  /// The step's `show` fences combined, or nil if it has none.
   package var layout: Layout? {
     blocks.reduce(nil) { layout, block in
       guard case .show(let next) = block.content else { return layout }
@@ -160,49 +181,56 @@ extension Step {
 }
 
 extension Lesson {
-  /// Returns the client operations in the scripted runs up to a step and in the solutions of its goals,
-  /// without duplicates.
+  /// Returns the distinct client operations used by the scenario, by the scripted runs up to and including a
+  /// step, and by the solutions to that step's goals.
   func operations(upToStep index: Int) -> [Command] {
-    let goals = steps[index].blocks.compactMap { block -> String? in
+    let goalIDs = steps[index].blocks.compactMap { block -> String? in
       switch block.content {
       case .goal(let goal), .stretch(let goal): goal.id
       default: nil
       }
     }
     let blocks = steps[...index].flatMap(\.blocks)
-    let runs = blocks.compactMap { if case .run(let run) = $0.content { run.script.commands } else { nil } }
-    let solved = goals.flatMap(solutions).map(\.script.commands)
+    let runScripts = blocks.compactMap {
+      if case .run(let run) = $0.content { run.script.commands } else { nil }
+    }
+    let solutionScripts = goalIDs.flatMap(solutions).map(\.script.commands)
     var operations: [Command] = []
-    for command in ([scenario.script] + runs + solved).joined().map(\.content) {
+    for command in ([scenario.script] + runScripts + solutionScripts).joined().map(\.content) {
       if case .call = command, !operations.contains(command) { operations.append(command) }
     }
     return operations
   }
 
-  /// The names of the earlier runs that a step and those after it refer to: the last one, and those that a
-  /// contrast replays, a goal asks, the prose quotes or the table of runs shows.
+  /// Returns the names of the runs that are needed to start the lesson at a step.
+  ///
+  /// These are the last run before the step, plus any run that a later page replays, queries in a goal,
+  /// quotes in its prose or lists in the table of runs.
   func runs(neededFrom step: Int) -> [String] {
-    let before = steps[..<step].flatMap(Page.pages)
-    let after = steps[step...].flatMap(Page.pages)
+    let earlierPages = steps[..<step].flatMap(Page.pages)
+    let remainingPages = steps[step...].flatMap(Page.pages)
     if steps[step...].contains(where: { $0.layout?.panels.contains("runs") == true }) {
-      return before.compactMap(\.runName)
+      return earlierPages.compactMap(\.runName)
     }
-    var names = after.flatMap { page -> [String] in
-      let quoted = page.prose.flatMap(\.liveValues).flatMap(\.runs) + page.prose.compactMap(\.after)
+    var names = remainingPages.flatMap { page -> [String] in
+      let quotedRuns = page.prose.flatMap(\.liveValues).flatMap(\.runs) + page.prose.compactMap(\.after)
       return switch page.task {
-      case .contrast(let contrast): quoted + [contrast.original]
-      case .goal(let goal, _): quoted + goal.parts.flatMap(\.condition.runs)
-      default: quoted
+      case .contrast(let contrast): quotedRuns + [contrast.original]
+      case .goal(let goal, _): quotedRuns + goal.parts.flatMap(\.condition.runs)
+      default: quotedRuns
       }
     }
-    if let last = before.last(where: { $0.runName != nil })?.runName { names.append(last) }
-    // A replay needs the run that it replays.
-    for page in before.reversed() {
+    if let latestRun = earlierPages.last(where: { $0.runName != nil })?.runName { names.append(latestRun) }
+    // A replay depends on its original run.
+    for page in earlierPages.reversed() {
       guard case .contrast(let contrast) = page.task, names.contains(contrast.name) else { continue }
       names.append(contrast.original)
     }
     return names
   }
+
+  /// Returns the layout in effect at a step. Everything but the highlighted events carries over from earlier
+  /// steps.
   func layout(at step: Int) -> Layout {
     var layout = steps[...step].compactMap(\.layout).reduce(Layout()) { $0.replaced(by: $1) }
     layout.events = steps[step].layout?.events ?? []

@@ -1,14 +1,14 @@
 import Engine
 import Sessions
 
-/// The run that was played on each page, kept so that the learner can go back and forth.
+/// The run that was played on each page, saved so that the learner can page back and forth.
 struct PageRuns: Sendable {
   /// Oldest first, with at most one run per page.
   private var played: [(position: PagePosition, run: Run)] = []
 
   init() {}
 
-  /// Recovers the runs of some pages from a session's bookmarks.
+  /// Recovers the given pages' runs from a session's bookmarks.
   init(bookmarkedIn session: Session, on pages: some Sequence<LessonOutline.Entry>) {
     for entry in pages {
       guard let name = entry.page.runName, let run = session.bookmark(named: name) else { continue }
@@ -17,7 +17,7 @@ struct PageRuns: Sendable {
   }
 
   var isEmpty: Bool { played.isEmpty }
-  /// The end of the longest run; nil if no time has passed in any of them.
+  /// The end of the longest run, or nil if no time has passed in any of them.
   var longestEnd: Instant? { played.map(\.run.end.instant).filter { $0 > .zero }.max() }
 
   subscript(position: PagePosition) -> Run? { played.last { $0.position == position }?.run }
@@ -31,19 +31,20 @@ struct PageRuns: Sendable {
     played.last { positions.contains($0.position) }?.run
   }
 
-  /// Returns the run that a page without its own refers to, and whether it's the learner's or a scripted one.
-  func latest(before position: PagePosition, in outline: LessonOutline) -> (run: Run, isOwn: Bool)? {
+  /// Returns the earlier run that a page refers to when it has no run of its own, and whether the learner
+  /// played that run rather than a script.
+  func latest(before position: PagePosition, in outline: LessonOutline) -> (run: Run, isLearnerRun: Bool)? {
     for entry in outline.entries(before: position).reversed() where entry.page.runName != nil {
       if let run = self[entry.position] {
         return (run, entry.page.allowed?.reset != nil || entry.page.isStretch)
       }
-      // A contrast without a replay leaves the earlier run on the screen. Any other page has replaced it.
+      // A contrast that wasn't replayed leaves the earlier run on screen, but any other page replaces it.
       if !entry.page.isContrast { return nil }
     }
     return nil
   }
 
-  /// Returns the run whose settings a page can keep. That's the one on the screen, unless the learner has
+  /// Returns the run that a page inherits its settings from. That's the one on screen, unless the learner has
   /// come back from a later page.
   func settingsSource(for position: PagePosition, in outline: LessonOutline, session: Session) -> Run {
     guard outline.entries(after: position).contains(where: { $0.page.runName == session.name }) else {

@@ -1,10 +1,11 @@
 import Engine
 
 extension LessonRun {
+  /// Whether the current page's task has been completed.
   package enum Stage: Hashable, Sendable {
-    /// The task of the page is not done yet.
+    /// The task isn't done yet.
     case open
-    /// The task is done, and Enter goes on.
+    /// The task is done, so Enter moves to the next page.
     case done
   }
 }
@@ -14,26 +15,26 @@ struct PageState: Sendable {
   var stage = LessonRun.Stage.open
   /// Whether the task was already done when the page opened, so the learner hasn't read the prose yet.
   var wasDoneAtOnce = false
-  /// Whether the learner got here by a skip that left something out.
+  /// Whether the learner got to this page by skipping a task, and missed a page or a result because of it.
   var followsSkip = false
   /// Whether Enter was pressed while the task was open. The next Enter skips the task.
   var wasWarned = false
 
-  /// The chosen option, as it's numbered on the screen.
+  /// The on-screen number of the selected option, counting from 1.
   var picked: Int?
-  /// How sure the learner is of that option, from 1 to 3.
+  /// The learner's confidence in that option, from 1 (a guess) to 3 (certain).
   var confidence: Int?
   /// The ids of the predictions that this page's run has scored.
   var scored: [String] = []
   var hints: HintLadder
 
-  /// The end of a contrast's replay; nil until the replay begins.
+  /// The end of a contrast's replay, or nil until the replay starts.
   var replayEnd: Instant?
-  /// The end of the earlier run that this page only refers to; nil if the learner may continue it.
+  /// The end of the earlier run that this page discusses, or nil if the learner may play past it.
   var earlierRunEnd: Instant?
   /// Whether the learner changed a run that was only meant to be watched, which lets it play past its end.
   var hasChangedRun = false
-  /// The sentence of the watch that last paused the run, and when it fired.
+  /// The message of the watch that last paused the run, and when it fired.
   var alert: (sentence: String, time: Instant)?
   var liveValues = LiveValues()
 

@@ -1,24 +1,28 @@
 import Engine
 
-/// The learner's progress in the course. Its text form has one entry on each line.
+/// A learner's progress through the course, stored as text with one entry per line.
 ///
-/// It reads no file and no clock. The code that writes the file must keep a copy of one that is damaged.
+/// This type does no I/O and reads no clock. Callers must back up a corrupt file before overwriting it.
 package struct Progress: Hashable, Sendable {
+  /// How far the learner has gotten in a lesson.
   package enum State: Equatable, Sendable {
     case untouched
     case at(step: String)
     case done
   }
-  /// An answer to a question, with the number of the option in the lesson and the confidence from 1 to 3.
+
+  /// One answer to a quiz question or prediction.
   package struct Answer: Hashable, Sendable {
     package fileprivate(set) var lesson: String
     package let question: String
+    /// The option's number in the lesson file, counting from 1.
     package let option: Int
-    /// nil if the learner didn't say.
+    /// The learner's confidence from 1 (a guess) to 3 (certain), or nil if they didn't rate it.
     package let sure: Int?
     package let isRight: Bool
-    /// nil if an older version of the program wrote the answer.
+    /// This is nil for answers that were saved in version 1 of the format.
     package let occasion: Occasion?
+
     package init(
       lesson: String, question: String, option: Int, sure: Int?, isRight: Bool, occasion: Occasion? = nil
     ) {
@@ -30,63 +34,73 @@ package struct Progress: Hashable, Sendable {
       self.occasion = occasion
     }
   }
+
   /// Where and when an answer was given.
   package struct Occasion: Hashable, Sendable {
     package enum Kind: String, CaseIterable, Sendable { case predict, check, review }
     package let kind: Kind
     /// The learner's local date, in days since 1970-01-01.
     package let day: Int
-    /// The number of other lessons that were finished at that time.
+    /// How many other lessons the learner had finished by then.
     package let finished: Int
+
     package init(_ kind: Kind, day: Int, finished: Int) {
       self.kind = kind
       self.day = day
       self.finished = finished
     }
   }
+
+  /// The progress within one lesson.
   private struct Place: Hashable, Sendable {
     var lesson: String
     var step: String?
     var isDone = false
-    /// Whether the learner passed the test of the lesson's chapter.
+    /// Whether the learner tested out of the lesson's chapter.
     var isTested = false
     /// The number of hints that the learner asked for.
     var hints = 0
-    /// The goals that the learner has reached since the lesson was begun.
+    /// The goals reached so far. Finishing the lesson clears them.
     var goals: [String] = []
   }
-  /// The lessons in the order in which they were first opened.
+
+  /// One record per lesson, in the order they were first opened.
   private var places: [Place] = []
-  /// All answers. The latest answer to a question comes last.
+  /// Every answer ever given, oldest first.
   package private(set) var answers: [Answer] = []
 
   package init() {}
 
   package var isEmpty: Bool { places.isEmpty && answers.isEmpty }
-  /// The ids of all lessons with an entry, in the order in which they were first opened.
+  /// The ids of all lessons with any progress, in the order they were first opened.
   package var lessons: [String] { places.map(\.lesson) }
 
   package func state(of lesson: String) -> State {
-    guard let place = places.first(where: { $0.lesson == lesson }) else { return .untouched }
-    return place.isDone || place.isTested ? .done : place.step.map { .at(step: $0) } ?? .untouched
+    guard let record = places.first(where: { $0.lesson == lesson }) else { return .untouched }
+    if record.isDone || record.isTested { return .done }
+    guard let step = record.step else { return .untouched }
+    return .at(step: step)
   }
-  /// Whether the lesson counts as done only because of its chapter's test.
+
+  /// Whether the learner tested out of the lesson without ever finishing it.
   package func isTestedOnly(_ lesson: String) -> Bool {
     places.contains { $0.lesson == lesson && $0.isTested && !$0.isDone }
   }
-  /// Returns the step at which the learner goes on, also in a finished lesson; nil for the beginning.
+
+  /// Returns the step to resume at, or nil to start from the beginning. A finished lesson has one if the
+  /// learner is retaking it.
   package func step(in lesson: String) -> String? { places.first { $0.lesson == lesson }?.step }
 
-  /// Returns the last answer to each question of a lesson, without the answers in the review.
+  /// Returns the latest answer to each of a lesson's questions, ignoring answers given in reviews.
   package func answers(in lesson: String) -> [LessonRun.Answer] {
-    var last: [LessonRun.Answer] = []
+    var latest: [LessonRun.Answer] = []
     for answer in answers where answer.lesson == lesson && answer.occasion?.kind != .review {
-      last.removeAll { $0.question == answer.question }
-      last.append(
+      latest.removeAll { $0.question == answer.question }
+      latest.append(
         LessonRun.Answer(
           question: answer.question, option: answer.option, sure: answer.sure, isRight: answer.isRight))
     }
-    return last
+    return latest
   }
 
   /// The lessons in which the learner asked for hints, with the number of hints.
@@ -94,17 +108,17 @@ package struct Progress: Hashable, Sendable {
     places.filter { $0.hints > 0 }.map { ($0.lesson, $0.hints) }
   }
 
-  /// Returns the number of finished lessons, without this one.
+  /// Returns the number of finished lessons other than the given one.
   package func finished(besides lesson: String) -> Int {
     places.count { $0.isDone && $0.lesson != lesson }
   }
 
-  /// Returns the goals of a lesson that were reached, until the lesson is finished.
+  /// Returns the goals reached in a lesson since it was last finished.
   package func goals(in lesson: String) -> [String] { places.first { $0.lesson == lesson }?.goals ?? [] }
 
-  // MARK: what happens
+  // MARK: Changes
 
-  /// One change of the progress, which the program applies both in memory and in the file.
+  /// A single update, as a value that can be applied both in memory and to the saved file.
   package enum Change: Hashable, Sendable {
     case reach(step: String, lesson: String)
     case finish(String)
@@ -114,7 +128,7 @@ package struct Progress: Hashable, Sendable {
     case goal(String, lesson: String)
     case forget(String)
     case merge(Progress)
-    /// Moves entries from lessons' former ids, the keys, to their current ones.
+    /// Renames lessons. The dictionary maps former ids to current ones.
     case rename([String: String])
   }
 
@@ -149,42 +163,48 @@ package struct Progress: Hashable, Sendable {
     places[index].isDone = true
   }
 
-  /// Records that the learner has passed the test of the lesson's chapter.
+  /// Records that the learner has tested out of the lesson's chapter.
   package mutating func test(_ lesson: String) { places[index(of: lesson)].isTested = true }
 
   package mutating func note(_ answer: Answer) { answers.append(answer) }
 
-  /// Removes all entries of a lesson, so that the learner begins it anew.
+  /// Removes everything recorded for a lesson, so that the learner starts it from scratch.
   package mutating func forget(_ lesson: String) {
     places.removeAll { $0.lesson == lesson }
     answers.removeAll { $0.lesson == lesson }
   }
 
-  /// Merges the progress that another machine has written. A finished lesson stays finished. If both have a
-  /// step for a lesson, the other machine's step is used. An answer that both have counts once.
+  /// Merges in progress from another machine.
+  ///
+  /// A finished lesson stays finished. If both sides have a current step for a lesson, the other side's wins.
+  /// An answer that appears on both sides counts once.
   package mutating func merge(_ other: Progress) {
-    for place in other.places {
-      let index = index(of: place.lesson)
-      places[index].isDone = places[index].isDone || place.isDone
-      places[index].isTested = places[index].isTested || place.isTested
-      places[index].hints = max(places[index].hints, place.hints)
-      places[index].step = place.step ?? (place.isDone ? nil : places[index].step)
-      for goal in place.goals { reach(goal: goal, of: place.lesson) }
+    for record in other.places {
+      let index = index(of: record.lesson)
+      places[index].isDone = places[index].isDone || record.isDone
+      places[index].isTested = places[index].isTested || record.isTested
+      places[index].hints = max(places[index].hints, record.hints)
+      places[index].step = record.step ?? (record.isDone ? nil : places[index].step)
+      for goal in record.goals { reach(goal: goal, of: record.lesson) }
     }
-    var known: [Answer: Int] = [:]
-    for answer in answers { known[answer, default: 0] += 1 }
+    var unmatchedCounts: [Answer: Int] = [:]
+    for answer in answers { unmatchedCounts[answer, default: 0] += 1 }
     for answer in other.answers {
-      if let count = known[answer], count > 0 { known[answer] = count - 1 } else { insert(answer) }
+      if let count = unmatchedCounts[answer], count > 0 {
+        unmatchedCounts[answer] = count - 1
+      } else {
+        insert(answer)
+      }
     }
   }
 
   /// Moves entries from former ids to current ones. Where a lesson has both, the current id's step wins.
   package mutating func rename(_ ids: [String: String]) {
     var renamed = Progress()
-    for var place in places {
-      guard let id = ids[place.lesson] else { continue }
-      place.lesson = id
-      renamed.places.append(place)
+    for var record in places {
+      guard let id = ids[record.lesson] else { continue }
+      record.lesson = id
+      renamed.places.append(record)
     }
     var current = Progress()
     current.places = places.filter { ids[$0.lesson] == nil }
@@ -195,73 +215,78 @@ package struct Progress: Hashable, Sendable {
     }
   }
 
-  /// Inserts an answer behind all answers of the same day or an earlier one.
+  /// Inserts an answer after all answers from the same day or earlier.
   private mutating func insert(_ answer: Answer) {
     let day = answer.occasion?.day ?? 0
-    let last = answers.lastIndex { ($0.occasion?.day ?? 0) <= day }
-    answers.insert(answer, at: last.map { $0 + 1 } ?? 0)
+    let predecessor = answers.lastIndex { ($0.occasion?.day ?? 0) <= day }
+    answers.insert(answer, at: predecessor.map { $0 + 1 } ?? 0)
   }
 
+  /// Returns the index of a lesson's record, creating the record if necessary.
   private mutating func index(of lesson: String) -> Int {
     if let index = places.firstIndex(where: { $0.lesson == lesson }) { return index }
     places.append(Place(lesson: lesson))
     return places.count - 1
   }
 
-  // MARK: text
+  // MARK: File format
 
   private static let version = "5"
-  /// The versions that can be parsed. Version 1 has one answer for each question and no occasions, version 2
-  /// has no hints, version 3 has no goals, and version 4 requires a confidence. The text has the oldest
-  /// version that can hold it, so that an older program can read it.
+  /// Version 2 added occasions and repeated answers, version 3 added hints, version 4 added goals, and
+  /// version 5 made the confidence optional.
   private static let readable = ["1", "2", "3", "4", version]
   private static let verbs = ["at", "done", "tested", "answer", "hints", "goal"]
   private static let mostLines = 100_000
 
+  /// The oldest version that can represent this value. Writing that one keeps the file readable by older
+  /// releases.
   private var oldestSufficientVersion: String {
-    if answers.contains(where: { $0.sure == nil }) { return Progress.version }
+    if answers.contains(where: { $0.sure == nil }) { return Self.version }
     if places.contains(where: { !$0.goals.isEmpty }) { return "4" }
     return hints.isEmpty ? "2" : "3"
   }
 
-  /// The progress as text, which parses to an equal value.
+  /// The contents of the progress file. Parsing them produces an equal value.
   package var text: String {
     var lines = ["netsplit progress \(oldestSufficientVersion)"]
-    for place in places {
-      if place.isDone { lines.append("done \(place.lesson)") }
-      if place.isTested { lines.append("tested \(place.lesson)") }
-      if let step = place.step { lines.append("at \(place.lesson) \(step)") }
-      if place.hints > 0 { lines.append("hints \(place.lesson) \(place.hints)") }
-      lines += place.goals.map { "goal \(place.lesson) \($0)" }
+    for record in places {
+      if record.isDone { lines.append("done \(record.lesson)") }
+      if record.isTested { lines.append("tested \(record.lesson)") }
+      if let step = record.step { lines.append("at \(record.lesson) \(step)") }
+      if record.hints > 0 { lines.append("hints \(record.lesson) \(record.hints)") }
+      lines += record.goals.map { "goal \(record.lesson) \($0)" }
     }
     for answer in answers {
       let verdict = answer.isRight ? "right" : "wrong"
-      let sure = answer.sure.map { " sure \($0)" } ?? ""
+      let confidence = answer.sure.map { " sure \($0)" } ?? ""
       let occasion = answer.occasion.map { " \($0.kind.rawValue) day \($0.day) finished \($0.finished)" }
       lines.append(
-        "answer \(answer.lesson) \(answer.question) \(answer.option)\(sure) \(verdict)"
+        "answer \(answer.lesson) \(answer.question) \(answer.option)\(confidence) \(verdict)"
           + (occasion ?? ""))
     }
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// Parses the text form.
+  /// Parses the contents of a progress file.
   ///
-  /// - Throws: A diagnostic if the text is damaged, or if a newer version of the program wrote it.
+  /// - Throws: A `Diagnostic` if the text is corrupt or was written in a newer format.
   package init(parsing text: String) throws(Diagnostic) {
-    var number = 0
-    guard text.isEmpty || text.utf8.last == 0x0A else {
-      let count = text.utf8.count { $0 == 0x0A } + 1
-      throw Diagnostic(line: count, column: 1, "the last line is incomplete: the file was truncated")
+    let newline = UInt8(ascii: "\n")
+    guard text.isEmpty || text.utf8.last == newline else {
+      let lineCount = text.utf8.count { $0 == newline } + 1
+      throw Diagnostic(line: lineCount, column: 1, "the last line is incomplete: the file was truncated")
     }
-    for line in text.utf8.split(separator: 0x0A, omittingEmptySubsequences: false) {
-      number += 1
-      guard number <= Progress.mostLines else {
-        throw Diagnostic(line: number, column: 1, "more than \(Progress.mostLines) lines; wrong file?")
+    for (number, line) in zip(1..., text.utf8.split(separator: newline, omittingEmptySubsequences: false)) {
+      guard number <= Self.mostLines else {
+        throw Diagnostic(line: number, column: 1, "more than \(Self.mostLines) lines; wrong file?")
       }
-      let bytes = line.last == 0x0D ? line.dropLast() : line
+      let bytes = line.last == UInt8(ascii: "\r") ? line.dropLast() : line
       var reader = try TokenReader(String(decoding: bytes, as: UTF8.self), line: number)
-      if number == 1 { try Progress.readHeader(&reader) } else { try read(&reader) }
+      if number == 1 {
+        try Self.readHeader(&reader)
+      } else {
+        try read(&reader)
+      }
     }
   }
 
@@ -271,9 +296,9 @@ package struct Progress: Hashable, Sendable {
       throw start.unexpected("\"netsplit progress \(version)\" in the first line")
     }
     let token = try reader.bare("the format version, \(version)")
-    if let found = Int(token.text), let own = Int(version), found > own {
+    if let fileVersion = Int(token.text), let newestVersion = Int(version), fileVersion > newestVersion {
       throw reader.problem(
-        "a newer netsplit wrote this (format \(found), this program reads up to \(version))", at: token)
+        "a newer netsplit wrote this (format \(fileVersion), this program reads up to \(version))", at: token)
     }
     guard readable.contains(token.text) else {
       throw reader.unexpected("version \(version), the format that this program writes", at: token)
@@ -282,29 +307,29 @@ package struct Progress: Hashable, Sendable {
   }
 
   private mutating func read(_ reader: inout TokenReader) throws(Diagnostic) {
-    guard let first = reader.peek else { return }
-    guard let verb = reader.take(anyOf: Progress.verbs) else {
-      throw reader.unexpected("at, done, tested, answer, hints or goal", at: first, among: Progress.verbs)
+    guard let firstToken = reader.peek else { return }
+    guard let keyword = reader.take(anyOf: Self.verbs) else {
+      throw reader.unexpected("at, done, tested, answer, hints or goal", at: firstToken, among: Self.verbs)
     }
-    let lesson = try Progress.id("the id of a lesson", &reader)
-    switch verb {
-    case "at": reach(step: try Progress.id("the id of a step", &reader), of: lesson)
+    let lesson = try Self.id("the id of a lesson", &reader)
+    switch keyword {
+    case "at": reach(step: try Self.id("the id of a step", &reader), of: lesson)
     case "done": finish(lesson)
     case "tested": test(lesson)
-    case "goal": reach(goal: try Progress.id("the id of a goal", &reader), of: lesson)
+    case "goal": reach(goal: try Self.id("the id of a goal", &reader), of: lesson)
     case "hints":
       places[index(of: lesson)].hints = try reader.integer("how many hints", in: 1...999_999_999)
     default:
-      let question = try Progress.id("the id of a question", &reader)
+      let question = try Self.id("the id of a question", &reader)
       let option = try reader.integer("the number of an option", in: 1...9)
-      let sure = reader.take(word: "sure") ? try reader.integer("how sure you are", in: 1...3) : nil
+      let confidence = reader.take(word: "sure") ? try reader.integer("how sure you are", in: 1...3) : nil
       guard let verdict = reader.take(anyOf: ["right", "wrong"]) else {
         throw reader.unexpected("right or wrong", among: ["right", "wrong"])
       }
       note(
         Answer(
-          lesson: lesson, question: question, option: option, sure: sure, isRight: verdict == "right",
-          occasion: reader.isAtEnd ? nil : try Progress.occasion(&reader)))
+          lesson: lesson, question: question, option: option, sure: confidence, isRight: verdict == "right",
+          occasion: reader.isAtEnd ? nil : try Self.occasion(&reader)))
     }
     try reader.expectEnd()
   }

@@ -1,14 +1,14 @@
 import Sessions
 
-/// Keeps a page from reporting what didn't happen.
+/// Keeps a page from describing something that didn't happen.
 ///
-/// A paragraph is left out if it's marked `[after NAME]` and that task was skipped, or if it quotes a run
-/// that wasn't played.
+/// A paragraph is hidden if it's marked `[after NAME]` and that task was skipped, or if it quotes a value
+/// from a run that wasn't played.
 struct ProseFilter {
   let earlierPages: ArraySlice<LessonOutline.Entry>
   let tasks: TaskRecord
   let runs: PageRuns
-  /// Whether the run on the screen belongs to the page itself.
+  /// Whether the run on screen belongs to the page itself.
   let pageHasRun: Bool
 
   func allows(_ paragraph: Paragraph, in session: Session) -> Bool {
@@ -22,13 +22,13 @@ struct ProseFilter {
     }
   }
 
-  /// Whether the run on the screen is the one that the page's values are about.
+  /// Whether the run on screen is the one that the page's live values describe.
   private func showsExpectedRun(_ session: Session) -> Bool {
     if pageHasRun { return true }
-    guard let source = earlierPages.lastIndex(where: { runs[$0.position]?.name == session.name }) else {
+    guard let runIndex = earlierPages.lastIndex(where: { runs[$0.position]?.name == session.name }) else {
       return earlierPages.allSatisfy { $0.page.runName == nil }
     }
-    return tasks.isCompleted(earlierPages[source].page, at: earlierPages[source].position)
-      && !earlierPages[source...].contains { tasks.skipped.contains($0.position) }
+    return tasks.isCompleted(earlierPages[runIndex].page, at: earlierPages[runIndex].position)
+      && !earlierPages[runIndex...].contains { tasks.skipped.contains($0.position) }
   }
 }

@@ -1,28 +1,29 @@
-/// The quiz questions that a learner has answered, and when each of them returns (spaced repetition).
+/// A spaced-repetition schedule for the quiz questions that a learner has answered.
 ///
-/// An answer in the lesson puts its question on the lowest rung of a ladder. A question is due after a number
-/// of finished lessons or a number of days, whichever comes first, and both numbers grow with the rung. A
-/// right answer then moves the question one rung up, and a wrong one moves it back to the lowest. After the
-/// highest rung it does not return. The deck reads no clock: the caller passes the day.
+/// Answering a question in its lesson puts it at level 0. It comes due after a number of finished lessons or
+/// a number of days, whichever comes first, and both intervals grow with the level. A correct answer in a
+/// review moves it up a level, and a wrong one sends it back to level 0. It's retired after the top level.
+/// The deck never reads a clock: callers pass in the day, counted from 1970-01-01.
 package struct ReviewDeck: Equatable, Sendable {
-  /// A question with the last answer to it.
+  /// A question, with its latest answer and its place in the schedule.
   package struct Card: Equatable, Sendable {
     package var answer: Progress.Answer
+    /// An index into `intervals`, or one past the end once the question is retired.
     package var rung = 0
-    /// How many other lessons were finished since the answer.
+    /// How many other lessons the learner has finished since the latest answer.
     package var finishedSince = 0
 
     package var lesson: String { answer.lesson }
     package var question: String { answer.question }
-    /// Whether the question will return for review.
+    /// Whether the question will come up for review again.
     package var isOnLadder: Bool { ReviewDeck.ladder.indices.contains(rung) }
-    /// The day on which the question is due at the latest; nil if it will not return or the day is unknown.
+    /// The day by which the question comes due, or nil if it's retired or its answer has no date.
     var dueDay: Int? {
       guard isOnLadder else { return nil }
       return answer.occasion.map { $0.day + ReviewDeck.ladder[rung].days }
     }
 
-    /// Whether the question is due. It is also due if nobody knows when it was answered.
+    /// Whether the question is due. A question whose answer has no date is due immediately.
     package func isDue(on day: Int) -> Bool {
       guard isOnLadder else { return false }
       guard let dueDay else { return true }
@@ -30,44 +31,46 @@ package struct ReviewDeck: Equatable, Sendable {
     }
   }
 
-  /// The number of finished lessons or days after which a question returns, for each rung.
+  /// For each level, the number of finished lessons or days until a question comes due.
   package static let ladder = [(lessons: 2, days: 1), (lessons: 6, days: 5), (lessons: 15, days: 21)]
 
-  /// The cards in the order in which their questions were first answered.
+  /// The cards, in the order their questions were first answered.
   package var cards: [Card] = []
 
-  /// - Parameter isCheck: Tells whether a question is a quiz and not a prediction. It is called only for old
-  ///   answers, which do not contain this.
+  /// Builds the deck from the learner's answer history.
+  ///
+  /// - Parameter isQuiz: Returns whether a question is a quiz rather than a prediction. It's called only for
+  ///   old answers, which didn't record that.
   package init(_ progress: Progress, isCheck: (_ lesson: String, _ question: String) -> Bool) {
-    var places: [[String]: Int] = [:]
+    var cardIndices: [[String]: Int] = [:]
     for answer in progress.answers {
-      let name = [answer.lesson, answer.question]
-      guard let index = places[name] else {
+      let key = [answer.lesson, answer.question]
+      guard let index = cardIndices[key] else {
         let kind = answer.occasion?.kind ?? (isCheck(answer.lesson, answer.question) ? .check : .predict)
         guard kind != .predict else { continue }
-        places[name] = cards.count
+        cardIndices[key] = cards.count
         cards.append(Card(answer: answer))
         continue
       }
       cards[index].take(answer)
     }
     for index in cards.indices {
-      let before = cards[index].answer.occasion?.finished ?? 0
-      cards[index].finishedSince = progress.finished(besides: cards[index].lesson) - before
+      let finishedAtAnswer = cards[index].answer.occasion?.finished ?? 0
+      cards[index].finishedSince = progress.finished(besides: cards[index].lesson) - finishedAtAnswer
     }
   }
 
   /// Returns the questions that are due on a day, most urgent first.
   package func due(on day: Int) -> [Card] {
-    let due = cards.enumerated().filter { $0.element.isDue(on: day) }
-    return due.sorted {
-      let a = $0.element
-      let b = $1.element
-      return (a.answer.urgency, a.dueDay ?? 0, $0.offset) < (b.answer.urgency, b.dueDay ?? 0, $1.offset)
+    let dueCards = cards.enumerated().filter { $0.element.isDue(on: day) }
+    return dueCards.sorted {
+      ($0.element.answer.urgency, $0.element.dueDay ?? 0, $0.offset)
+        < ($1.element.answer.urgency, $1.element.dueDay ?? 0, $1.offset)
     }.map(\.element)
   }
 
-  /// Returns the number of days and of lessons until the next question is due; nil if none will return.
+  /// Returns how many days or finished lessons it will take for the next question to come due, or nil if all
+  /// questions are retired.
   package func wait(after day: Int) -> (days: Int, lessons: Int)? {
     let waits = cards.filter(\.isOnLadder).map { card in
       (
@@ -81,23 +84,24 @@ package struct ReviewDeck: Equatable, Sendable {
 }
 
 extension ReviewDeck.Card {
-  /// Updates the card with the next answer to its question. A right answer before the question was due, as
-  /// from another machine, does not move it up.
-  fileprivate mutating func take(_ next: Progress.Answer) {
-    var earlier = self
-    earlier.finishedSince = (next.occasion?.finished ?? 0) - (answer.occasion?.finished ?? 0)
-    let isDue = next.occasion.map { earlier.isDue(on: $0.day) } ?? true
-    if next.occasion?.kind != .review || !next.isRight {
+  /// Applies the next answer to the card's question. A correct answer given before the question was due,
+  /// perhaps on another machine, doesn't raise the level.
+  fileprivate mutating func take(_ newAnswer: Progress.Answer) {
+    var cardAtAnswer = self
+    cardAtAnswer.finishedSince = (newAnswer.occasion?.finished ?? 0) - (answer.occasion?.finished ?? 0)
+    let wasDue = newAnswer.occasion.map { cardAtAnswer.isDue(on: $0.day) } ?? true
+    if newAnswer.occasion?.kind != .review || !newAnswer.isRight {
       rung = 0
-    } else if isDue {
+    } else if wasDue {
       rung += 1
     }
-    answer = next
+    answer = newAnswer
   }
 }
 
 extension Progress.Answer {
-  /// The rank in a review: certain and wrong, other wrong answers, right guesses, and the rest.
+  /// The sort key for reviews: confident mistakes come first, then other mistakes, lucky guesses and the
+  /// rest.
   var urgency: Int {
     if !isRight { return sure == 3 ? 0 : 1 }
     return sure == 1 ? 2 : 3

@@ -1,40 +1,41 @@
 import Conditions
 import Engine
 
-/// A question as the review asks it. The scenario's nodes and clients have other names and the options have
-/// another order, so that the learner thinks and does not just recognise the answer.
+/// A question as it appears in a review, with its nodes and clients renamed and its options shuffled, so that
+/// the learner has to think rather than recognize the answer.
 ///
-/// The same lesson, question and rung give the same variant.
+/// The same lesson, question and level always produce the same variant.
 package struct ReviewVariant: Equatable, Sendable {
   package let question: Question
-  /// The index in the lesson for each option that is shown.
+  /// The original index of each displayed option.
   private let order: [Int]
 
   /// - Parameter names: The names of the nodes and clients in the lesson's scenario.
   package init(_ question: Question, names: [String], lesson: String, rung: Int) {
     var random = Random(seed: UInt64(max(0, rung)), stream: "review \(lesson) \(question.id)")
     let text = question.allText
-    let swaps = question.variants.filter { $0.allSatisfy(question.says) }
-    let swap = swaps.isEmpty ? [] : swaps[Int(random.below(Int64(swaps.count)))]
-    let renaming = Renaming(names, in: text, swap, &random)
+    let candidates = question.variants.filter { $0.allSatisfy(question.says) }
+    let chosenSwaps = candidates.isEmpty ? [] : candidates[Int(random.below(Int64(candidates.count)))]
+    let renaming = Renaming(names, in: text, chosenSwaps, &random)
     order = Self.order(of: question, &random)
-    var changed = question
-    changed.prompt = renaming.applied(to: question.prompt)
-    changed.options = order.map { index in
+    var variant = question
+    variant.prompt = renaming.applied(to: question.prompt)
+    variant.options = order.map { index in
       var option = question.options[index]
       option.text = renaming.applied(to: option.text)
       option.reason = renaming.applied(to: option.reason)
       return option
     }
-    self.question = changed
+    self.question = variant
   }
 
-  /// Returns the number of an option in the lesson. `option` is its number in the review.
+  /// Converts an option's number in the review to its number in the lesson. Both count from 1.
   package func original(of option: Int) -> Int {
     order.indices.contains(option - 1) ? order[option - 1] + 1 : option
   }
 
-  /// Returns a new order of the options. They keep their order if the text may refer to it.
+  /// Returns a permutation of the options that differs from the original, unless the text might refer to
+  /// their positions.
   private static func order(of question: Question, _ random: inout Random) -> [Int] {
     var order = Array(question.options.indices)
     guard order.count > 1, !question.speaksOfPlaces else { return order }
@@ -44,83 +45,97 @@ package struct ReviewVariant: Equatable, Sendable {
   }
 }
 
-/// A mapping from names to other names. It replaces whole words, and each new name stands for only one old
-/// name, so that a statement stays true.
+/// A mapping that renames the nodes and clients in a text. It replaces only whole words and is one-to-one, so
+/// true statements stay true.
 struct Renaming: Equatable, Sendable {
   private var names: [String: String] = [:]
-  /// The new letters for nodes such as `n1`. The numbers stay, because it often matters which is the lowest.
+  /// The new prefixes for numbered nodes such as `n1`. The numbers don't change, because their order often
+  /// matters.
   private var letters: [String: String] = [:]
 
-  /// Groups of names without any other meaning. A name is replaced by another one of the same group.
+  /// Groups of interchangeable names. A name is only ever replaced by another from its group.
   private static let rows = [
     ["west", "east", "north", "south"],
     ["alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"],
     ["amsterdam", "berlin", "dublin", "lisbon", "madrid", "oslo", "tokyo", "vienna"],
   ]
-  /// Letters for the names of numbered nodes.
-  private static let letters = ["n", "k", "p", "q", "r", "t", "v", "w"]
-  /// Names of one letter that are neither words nor units nor numbers.
+
+  /// The prefixes that numbered nodes can have.
+  private static let nodePrefixes = ["n", "k", "p", "q", "r", "t", "v", "w"]
+  /// Single-letter names that can't be mistaken for words, units or numbers.
   private static let single = ["b", "c", "e", "g", "j", "q", "v", "w", "z"]
 
+  /// Picks new names at random.
+  ///
   /// - Parameters:
-  ///   - text: All text that will be renamed. No new name may occur in it.
-  ///   - swaps: Other replacements, which are applied as they are.
-  init(_ old: [String], in text: String, _ swaps: [Question.Swap] = [], _ random: inout Random) {
+  ///   - oldNames: The names to replace.
+  ///   - text: All the text to be renamed. New names never collide with words in it.
+  ///   - swaps: Additional replacements, which are applied verbatim.
+  init(_ oldNames: [String], in text: String, _ swaps: [Question.Swap] = [], _ random: inout Random) {
     let words = Self.words(of: text).map { $0.text.lowercased() }
-    var taken = Set(words + old.map { $0.lowercased() } + swaps.map { $0.to.lowercased() })
+    var takenNames = Set(words + oldNames.map { $0.lowercased() } + swaps.map { $0.to.lowercased() })
     for swap in swaps { names[swap.from] = swap.to }
-    for row in Self.rows + [Self.single] {
-      let used = old.filter(row.contains)
-      guard !used.isEmpty, !Self.isDerived(used, in: words) else { continue }
-      let free = row.filter { !taken.contains($0) }
-      guard free.count >= used.count else { continue }
-      let start = Int(random.below(Int64(free.count)))
-      for (index, name) in used.enumerated() { names[name] = free[(start + index) % free.count] }
-      taken.formUnion(used.compactMap { names[$0] })
+    for group in Self.rows + [Self.single] {
+      let usedNames = oldNames.filter(group.contains)
+      guard !usedNames.isEmpty, !Self.isDerived(usedNames, in: words) else { continue }
+      let freeNames = group.filter { !takenNames.contains($0) }
+      guard freeNames.count >= usedNames.count else { continue }
+      let start = Int(random.below(Int64(freeNames.count)))
+      for (index, name) in usedNames.enumerated() {
+        names[name] = freeNames[(start + index) % freeNames.count]
+      }
+      takenNames.formUnion(usedNames.compactMap { names[$0] })
     }
-    let start = Int(random.below(Int64(Self.letters.count)))
-    let others = Self.letters.indices.map { Self.letters[(start + $0) % Self.letters.count] }
-    for letter in Self.letters where old.contains(where: { Self.isNumbered($0, letter) }) {
-      let free = others.first { other in !taken.contains { Self.isNumbered($0, other) } }
-      guard let free else { continue }
-      letters[letter] = free
-      taken.insert(free + "1")
+    let start = Int(random.below(Int64(Self.nodePrefixes.count)))
+    let candidates = Self.nodePrefixes.indices.map {
+      Self.nodePrefixes[(start + $0) % Self.nodePrefixes.count]
+    }
+    for prefix in Self.nodePrefixes where oldNames.contains(where: { Self.isNumbered($0, prefix) }) {
+      let isFree = { (candidate: String) in !takenNames.contains { Self.isNumbered($0, candidate) } }
+      guard let newPrefix = candidates.first(where: isFree) else { continue }
+      letters[prefix] = newPrefix
+      takenNames.insert(newPrefix + "1")
     }
   }
 
-  private static func isNumbered(_ name: String, _ letter: String) -> Bool {
-    name.count > 1 && name.hasPrefix(letter) && name.dropFirst().allSatisfy { $0.isASCII && $0.isNumber }
+  /// Whether a name consists of the prefix followed by digits.
+  private static func isNumbered(_ name: String, _ prefix: String) -> Bool {
+    name.count > 1 && name.hasPrefix(prefix) && name.dropFirst().allSatisfy { $0.isASCII && $0.isNumber }
   }
-  /// Whether the text has words that begin with a name, such as `western`. They would keep the old name.
+
+  /// Whether any word is derived from one of the names, such as `western`, which renaming would leave behind.
   private static func isDerived(_ names: [String], in words: [String]) -> Bool {
     names.contains { name in name.count > 1 && words.contains { $0 != name && $0.hasPrefix(name) } }
   }
 
   /// Returns the text with the new names. A name at the start of a sentence keeps its capital letter.
   func applied(to text: String) -> String {
-    var out = ""
-    var rest = text.startIndex
+    var result = ""
+    var cursor = text.startIndex
     for word in Self.words(of: text) {
-      out += text[rest..<word.startIndex] + renamed(word.text)
-      rest = word.endIndex
+      result += text[cursor..<word.startIndex] + renamed(word.text)
+      cursor = word.endIndex
     }
-    return out + text[rest...]
+    return result + text[cursor...]
   }
+
   private func renamed(_ word: String) -> String {
     if let name = names[word] { return name }
-    let letter = String(word.prefix(1))
-    if let other = letters[letter], Self.isNumbered(word, letter) { return other + word.dropFirst() }
+    let prefix = String(word.prefix(1))
+    if let newPrefix = letters[prefix], Self.isNumbered(word, prefix) { return newPrefix + word.dropFirst() }
     guard let first = word.first, first.isUppercase, word.count > 1 else { return word }
     guard let name = names[first.lowercased() + word.dropFirst()] else { return word }
     return name.prefix(1).uppercased() + name.dropFirst()
   }
 
+  /// A word and its range in the text.
   struct Word {
     let text: String
     let startIndex: String.Index
     let endIndex: String.Index
   }
-  /// Returns the words of a text, without the `s` of a genitive.
+
+  /// Splits a text into words, dropping whatever follows an apostrophe, such as a possessive `s`.
   static func words(of text: String) -> [Word] {
     var words: [Word] = []
     var index = text.startIndex
@@ -131,24 +146,26 @@ struct Renaming: Equatable, Sendable {
       }
       let start = index
       while index < text.endIndex, isLetter(text[index]) { index = text.index(after: index) }
-      let isGenitive = start > text.startIndex && "'’".contains(text[text.index(before: start)])
-      guard !isGenitive else { continue }
+      let followsApostrophe = start > text.startIndex && "'’".contains(text[text.index(before: start)])
+      guard !followsApostrophe else { continue }
       words.append(Word(text: String(text[start..<index]), startIndex: start, endIndex: index))
     }
     return words
   }
+
   private static func isLetter(_ character: Character) -> Bool {
     character.isLetter || character.isNumber || character == "_"
   }
 }
 
 extension Question {
-  /// The whole text of the question, including the reasons that follow the answer.
+  /// All of the question's text, including each option's feedback.
   var allText: String {
     ([prompt] + options.flatMap { [$0.text, $0.reason] }).joined(separator: "\n")
   }
-  /// Whether the question contains the word of a swap. A translation may use another word. Then the review
-  /// does not use this variant.
+
+  /// Whether the question contains the word that a swap replaces. A translation might not, in which case
+  /// reviews skip that variant.
   func says(_ swap: Swap) -> Bool { Renaming.words(of: allText).contains { $0.text == swap.from } }
 }
 
@@ -157,7 +174,7 @@ extension LessonReader {
   private static let mostSwaps = 12
 
   /// Parses the replacements of a variant, such as `4 = 6, 2 = 3`.
-  mutating func swaps(_ text: String, at place: SourceLocation) -> [Question.Swap]? {
+  mutating func swaps(_ text: String, at location: SourceLocation) -> [Question.Swap]? {
     func isWord(_ text: String) -> Bool {
       let words = Renaming.words(of: text)
       return words.count == 1 && words[0].text == text && text.count <= 32
@@ -166,34 +183,34 @@ extension LessonReader {
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
       let sides = part.split(separator: "=", omittingEmptySubsequences: false).map { $0.trimmed }
       guard sides.count == 2, sides.allSatisfy(isWord), sides[0] != sides[1] else {
-        report(place, "a variant is written 4 = 6, 2 = 3: a word or number and its replacement")
+        report(location, "a variant is written 4 = 6, 2 = 3: a word or number and its replacement")
         return nil
       }
       if swaps.contains(where: { $0.from == sides[0] }) {
-        report(place, "\(quotedForMessage(sides[0])) appears twice")
+        report(location, "\(quotedForMessage(sides[0])) appears twice")
       }
       swaps.append(Question.Swap(from: sides[0], to: sides[1]))
     }
-    if swaps.count > Self.mostSwaps { report(place, "a variant has at most \(Self.mostSwaps) words") }
+    if swaps.count > Self.mostSwaps { report(location, "a variant has at most \(Self.mostSwaps) words") }
     return swaps
   }
 
-  /// Returns the variants of a question, and reports words that the question does not contain.
+  /// Returns each variant's swaps, reporting any that replace a word that isn't in the question.
   mutating func checked(
-    _ variants: [(swaps: [Question.Swap], place: SourceLocation)], for question: Question
+    _ variants: [([Question.Swap], SourceLocation)], for question: Question
   ) -> [[Question.Swap]] {
-    for variant in variants {
-      for swap in variant.swaps where !question.says(swap) {
-        let near = didYouMean(swap.from, among: Renaming.words(of: question.allText).map(\.text))
-        report(variant.place, "the question has no word \(quotedForMessage(swap.from))\(near)")
+    for (swaps, location) in variants {
+      for swap in swaps where !question.says(swap) {
+        let suggestion = didYouMean(swap.from, among: Renaming.words(of: question.allText).map(\.text))
+        report(location, "the question has no word \(quotedForMessage(swap.from))\(suggestion)")
       }
     }
-    return variants.map(\.swaps)
+    return variants.map { swaps, _ in swaps }
   }
 }
 
 extension Lesson {
-  /// Returns the quiz question with this id; nil if there is none or it is a prediction.
+  /// Returns the quiz question with this id, or nil if there isn't one. Predictions don't count.
   package func check(_ id: String) -> Question? {
     for block in steps.flatMap(\.blocks) {
       if case .quiz(let question) = block.content, question.id == id { return question }

@@ -2,10 +2,11 @@ import Conditions
 import Engine
 import Sessions
 
-/// The table of runs, with the values of each bookmarked run and of the present one.
+/// A table that compares the bookmarked runs and the current run, with one condition per column.
 ///
-/// The columns of a bookmarked run are evaluated once. This replays the run, unless it is the present one.
+/// Evaluating a bookmarked run usually means replaying it, so its values are cached.
 package struct RunTable: Sendable {
+  /// One run and its values.
   package struct Row: Equatable, Sendable {
     package var name: String
     /// One value for each column.
@@ -18,44 +19,50 @@ package struct RunTable: Sendable {
       self.isPresent = isPresent
     }
   }
+
   package private(set) var columns: [RunColumn] = []
   private var known: [(run: Run, values: [Value])] = []
 
   package init() {}
 
-  /// Evaluates the columns for runs that were bookmarked since the last call.
+  /// Evaluates the runs that were bookmarked since the last call, or all of them if the columns have changed.
   package mutating func follow(_ session: Session, columns: [RunColumn]) {
     if columns != self.columns {
       self.columns = columns
       known = []
     }
     known = session.bookmarks.map { run in
-      if let same = known.first(where: { $0.run == run }) { return same }
-      let isPresent = session.kept(as: run.name) == run
-      return (run, isPresent ? present(in: session) : Self.values(of: run, columns))
+      if let cached = known.first(where: { $0.run == run }) { return cached }
+      let isCurrent = session.kept(as: run.name) == run
+      return (run, isCurrent ? present(in: session) : Self.values(of: run, columns))
     }
   }
 
-  /// Returns the bookmarked runs, oldest first, and the present run. The present run replaces the bookmarked
-  /// run that has its name or is equal to it. If there is none, it comes last.
+  /// Returns a row for each bookmarked run, oldest first, and one for the current run.
+  ///
+  /// The current run replaces a bookmark that has the same name or contents. Otherwise, it comes last.
   package func rows(of session: Session) -> [Row] {
-    let place =
+    let currentIndex =
       known.lastIndex { $0.run.name == session.name }
       ?? known.lastIndex { $0.run == session.kept(as: $0.run.name) }
-    let name = place.map { known[$0].run.name } ?? session.name
-    let present = Row(name: name, values: present(in: session), isPresent: true)
+    let name = currentIndex.map { known[$0].run.name } ?? session.name
+    let currentRow = Row(name: name, values: present(in: session), isPresent: true)
     var rows = known.map { Row(name: $0.run.name, values: $0.values, isPresent: false) }
-    if let place { rows[place] = present } else { rows.append(present) }
+    if let currentIndex {
+      rows[currentIndex] = currentRow
+    } else {
+      rows.append(currentRow)
+    }
     return rows
   }
 
-  /// Returns the present values of the present run.
+  /// Evaluates the columns at the current run's playhead.
   private func present(in session: Session) -> [Value] {
-    let followed = (session.observer as? LessonObserver)?.columns ?? []
-    let isFollowed = followed.map(\.condition) == columns.map(\.condition)
-    let evaluators = isFollowed ? followed : columns.map { Evaluator($0.condition) }
-    let evidence = session.run.evidence(for: columns.map(\.condition))
-    return evaluators.map { $0.value(in: session.world, evidence: evidence) }
+    let observerColumns = (session.observer as? LessonObserver)?.columns ?? []
+    let canUseObserver = observerColumns.map(\.condition) == columns.map(\.condition)
+    let evaluators = canUseObserver ? observerColumns : columns.map { Evaluator($0.condition) }
+    let state = session.run.evidence(for: columns.map(\.condition))
+    return evaluators.map { $0.value(in: session.world, evidence: state) }
   }
 
   private static func values(of run: Run, _ columns: [RunColumn]) -> [Value] {
@@ -64,8 +71,8 @@ package struct RunTable: Sendable {
 }
 
 extension RunColumn {
-  /// A column with what a condition such as `count(ops where acked)` says of each run; nil if this world does
-  /// not know it.
+  /// Creates a column from a condition such as `count(ops where acked)`. Returns nil if the condition isn't
+  /// valid for the world's system.
   package init?(_ name: String, asking text: String, of world: any World) {
     let scope = ConditionScope(world.schema, roster: world.roster)
     guard let expression = try? ConditionText.parse(text, at: SourceLocation(1, 1)),
@@ -74,17 +81,18 @@ extension RunColumn {
     self.init(name: name, condition: condition)
   }
 
-  /// Returns the default columns outside a lesson: the system's figures, or else counts of operations.
+  /// Returns the default columns outside a lesson: the system's metrics if it has any, or else generic
+  /// counts.
   package static func usual(of world: any World) -> [RunColumn] {
     let metrics = world.schema.metrics.map { ($0.name, $0.name) }
-    let general =
+    let genericCounts =
       world.schema.requests.isEmpty
       ? [("events", "count(events)")]
       : [
         ("ok", "count(ops where acked)"), ("not ok", "count(ops where not acked)"),
         ("lost", "count(lost_acked)"),
       ]
-    return (metrics.isEmpty ? general : metrics).prefix(LessonLimits.columns).compactMap { name, text in
+    return (metrics.isEmpty ? genericCounts : metrics).prefix(LessonLimits.columns).compactMap { name, text in
       RunColumn(name, asking: text, of: world)
     }
   }

@@ -9,7 +9,7 @@ struct StepState: Sendable {
   let layout: Layout
   var pageIndex = 0
   var actions = LearnerActions()
-  /// How often the learner restarted the step without having reached its goal.
+  /// How many times the learner restarted the step before reaching its goal.
   var tries = 0
 
   init(_ index: Int, of lesson: Lesson) {
@@ -31,8 +31,8 @@ struct LearnerActions: Sendable {
   init(recordedIn recording: Recording, replayedBy session: Session) {
     verbs = session.run.verbs
     for claim in recording.claims {
-      guard let judged = claim.judged(in: session.world) else { continue }
-      claims.note(judged)
+      guard let checkedClaim = claim.judged(in: session.world) else { continue }
+      claims.note(checkedClaim)
       verbs.append(claim.verb)
     }
     if recording.wasFogged { verbs.append("node_view") }

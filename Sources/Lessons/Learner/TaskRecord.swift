@@ -3,8 +3,8 @@ struct TaskRecord: Sendable {
   private(set) var reachedGoals: [String] = []
   /// The replays that were played to their end, by `Page.taskID`.
   private(set) var finishedReplays: [String] = []
-  /// The goals and replays that were completed on an earlier visit. They count, but their runs may be gone,
-  /// and later pages can need those. Only a stretch goal needs no new run.
+  /// The goals and replays that were completed on an earlier visit. They still count, but only stretch goals
+  /// open as done, because later pages may need the other tasks' runs, which weren't saved.
   var earlierGoals: [String] = []
   /// The pages whose task was skipped during this visit and hasn't been done since.
   var skipped: Set<PagePosition> = []

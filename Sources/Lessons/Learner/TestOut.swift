@@ -1,7 +1,7 @@
-/// The test of a chapter. A learner passes it by reaching the stretch goal of the last lesson without a hint.
+/// A learner tests out of a chapter by reaching its last lesson's stretch goal without a hint.
 extension LessonShelf {
-  /// Returns the lessons in the same chapter as this one, in their order. The user's own lessons and those of
-  /// the course have separate chapters.
+  /// Returns the lessons in the same chapter as the given one, in order. User-written lessons never share a
+  /// chapter with the course's lessons.
   package func chapter(of id: String) -> [Header] {
     guard let entry = entries.first(where: { $0.header?.id == id }), let header = entry.header else {
       return []

@@ -2,20 +2,21 @@ import Conditions
 import Engine
 import Sessions
 
-/// A setting under which a goal cannot be reached, whatever happens.
+/// A lesson's claim that no sequence of faults can reach a goal under a particular setting.
 package struct ImpossibleUnder: Equatable, Sendable {
-  /// The command that changes the setting. It is always a `set` command.
+  /// The `set` command that applies the setting.
   package var command: Command
-  /// The command as the lesson writes it, with one blank between two words.
+  /// The command as written in the lesson, with its whitespace normalized.
   package var text: String
   package var line: Int
 }
 
-/// A script of faults that reaches a goal although the lesson calls the goal impossible.
+/// A randomly generated script that reaches a goal, either refuting a claim that it's impossible or revealing
+/// a solution that the author may not have intended.
 package struct Counterexample: Equatable, Sendable {
-  /// The seed of the fault plan from which the script was made.
+  /// The seed of the fault plan that produced the script.
   package let seed: UInt64
-  /// The timed commands. Unnecessary ones have been removed.
+  /// The script's timed commands, shrunk to those that are needed.
   package let lines: [String]
 }
 
@@ -23,154 +24,164 @@ extension LessonReader {
   static let impossibleKey = "impossible under"
 
   /// Parses the rest of a line such as `impossible under: set rule majority`.
-  mutating func impossible(_ text: String, at place: SourceLocation) -> ImpossibleUnder? {
-    setting(text, at: place, after: Self.impossibleKey).map {
-      ImpossibleUnder(command: $0, text: Self.words(text), line: place.line)
+  mutating func impossible(_ text: String, at location: SourceLocation) -> ImpossibleUnder? {
+    setting(text, at: location, after: Self.impossibleKey).map {
+      ImpossibleUnder(command: $0, text: Self.words(text), line: location.line)
     }
   }
 
   static func words(_ text: String) -> String { text.words.map(\.text).joined(separator: " ") }
 
-  /// Reports an impossible goal that reads other runs, because random fault scripts do not create those runs.
+  /// Reports an error if a goal that's marked impossible queries other runs, since random faults can't affect
+  /// those.
   mutating func checkImpossible(_ goal: Goal) {
-    guard let mark = goal.impossible.first,
+    guard let claim = goal.impossible.first,
       let part = goal.parts.first(where: \.condition.asksRuns)
     else { return }
     let run = part.condition.runs.first.map { "the run \($0)" } ?? "the bookmarked runs"
-    report(mark.line, 1, "this goal queries \(run), which random faults can't affect")
+    report(claim.line, 1, "this goal queries \(run), which random faults can't affect")
   }
 }
 
-/// Tests goals that the lesson calls impossible with random faults and operations.
 extension ProofWalk {
-  mutating func proveImpossible(_ goal: Goal, _ mark: ImpossibleUnder, _ subject: String) {
-    let rule = CommandText(roster: lesson.scenario.roster).print(mark.command)
-    var search = GoalSearch(goal, under: mark.command, in: lesson)
+  /// Tries to refute the claim that a goal is impossible, using random faults and client operations.
+  mutating func proveImpossible(_ goal: Goal, _ claim: ImpossibleUnder, _ subject: String) {
+    let printer = CommandText(roster: lesson.scenario.roster)
+    let setting = printer.print(claim.command)
+    var search = GoalSearch(goal, under: claim.command, in: lesson)
     for seed in seeds {
-      guard let found = search.counterexample(seed) else { continue }
-      let sentence =
-        "is marked as impossible under \(rule), but the faults of seed \(seed) reach it at "
-        + "\((found.at - .zero).text)"
-      let script = ScriptText.print(
-        Script(commands: found.commands), text: CommandText(roster: lesson.scenario.roster))
-      return find(
-        mark.line, subject, nil, false, sentence, counterexample: Counterexample(seed: seed, lines: script))
+      guard let solution = search.counterexample(seed) else { continue }
+      let message =
+        "is marked as impossible under \(setting), but the faults of seed \(seed) reach it at "
+        + "\((solution.reachedAt - .zero).text)"
+      let lines = ScriptText.print(Script(commands: solution.commands), text: printer)
+      find(claim.line, subject, nil, false, message, counterexample: Counterexample(seed: seed, lines: lines))
+      return
     }
     let count = "\(search.played) of \(seeds.count)"
     if search.isSpent {
-      return find(
-        mark.line, subject, nil, false, "only \(count) random fault scripts could be played: too many events")
+      fail(subject, line: claim.line, "only \(count) random fault scripts could be played: too many events")
+    } else {
+      pass(subject, line: claim.line, "is not reached under \(setting) by \(count) random fault scripts")
     }
-    find(mark.line, subject, nil, true, "is not reached under \(rule) by \(count) random fault scripts")
   }
 }
 
-/// Searches for runs that reach a goal. It plays the lesson's scenario with the fault plan of one seed after
-/// the other, for a goal that is impossible under a setting with that setting.
+/// Searches for runs that reach a goal by playing the lesson's scenario against one random fault plan per
+/// seed, optionally with one setting changed.
 ///
-/// A plan has client operations, and only faults that the system claims to survive. The search assumes that
-/// the learner has used all view commands and answered all questions correctly.
+/// Plans consist of client operations and the faults that the system claims to survive. The search assumes
+/// that the learner has used every view command and answered every question correctly.
 struct GoalSearch {
   private let goal: Goal
   private let scenario: Scenario
-  /// The names of the commands that the learner may use; nil for all.
+  /// The names of the commands that the learner may use, or nil if there are no restrictions.
   private let allowed: [String]?
   private let evidence: LearnerState
   private let end: Instant
-  /// The number of plans that were played to their end.
+  /// The number of plans that were played to completion.
   private(set) var played = 0
   private var eventsLeft: Int
   var isSpent: Bool { eventsLeft <= 0 }
 
   init(
-    _ goal: Goal, under rule: Command? = nil, allowed: [String]? = nil, in lesson: Lesson,
+    _ goal: Goal, under setting: Command? = nil, allowed: [String]? = nil, in lesson: Lesson,
     mostEvents: Int = LessonLimits.scriptEvents
   ) {
     self.goal = goal
     self.allowed = allowed
     eventsLeft = mostEvents
     let scenario = lesson.scenario(of: goal)
-    self.scenario = rule.map(scenario.beginning) ?? scenario
-    var evidence = LearnerState(verbs: Verbs.noted.filter { !Verbs.world.contains($0) })
-    evidence.answers = lesson.questions.compactMap { question in
+    self.scenario = setting.map(scenario.beginning) ?? scenario
+    var state = LearnerState(verbs: Verbs.noted.filter { !Verbs.world.contains($0) })
+    state.answers = lesson.questions.compactMap { question in
       question.options.firstIndex(where: \.isRight).map { (id: question.id, value: .int($0 + 1)) }
     }
-    evidence.goals = lesson.steps.flatMap(\.blocks).compactMap { block in
+    state.goals = lesson.steps.flatMap(\.blocks).compactMap { block in
       if case .goal(let other) = block.content, other.id != goal.id { other.id } else { nil }
     }
-    self.evidence = evidence
-    // The faults last at least as long as the solution, and then the system has time to settle.
-    let solution = goal.id.flatMap { lesson.solution(of: $0)?.script.commands.last?.position.instant }
-    let faults = max((solution ?? .zero) - .zero, .seconds(10))
-    end = .zero + scenario.system.schema.guarantees.settling + faults * 4 / 3 + scenario.roster.grace * 2
+    evidence = state
+    // Inject faults for at least as long as the author's solution takes, then give the system time to settle.
+    let solutionEnd = goal.id.flatMap { lesson.solution(of: $0)?.script.commands.last?.position.instant }
+    let faultDuration = max((solutionEnd ?? .zero) - .zero, .seconds(10))
+    end =
+      .zero + scenario.system.schema.guarantees.settling + faultDuration * 4 / 3 + scenario.roster.grace * 2
   }
 
-  /// Returns the needed commands with which the plan of a seed reaches the goal, and the time. Returns nil if
-  /// the plan does not reach it, or if the limit of events is used up.
-  mutating func counterexample(_ seed: UInt64) -> (commands: [Timed<Command>], at: Instant)? {
-    guard var found = way(seed) else { return nil }
-    if let at = shorten(&found.commands) { found.at = at }
-    return found
+  /// Like `solution(seed:)`, but removes the commands that aren't needed.
+  mutating func counterexample(_ seed: UInt64) -> (commands: [Timed<Command>], reachedAt: Instant)? {
+    guard var result = way(seed) else { return nil }
+    if let reachedAt = shorten(&result.commands) { result.reachedAt = reachedAt }
+    return result
   }
 
-  /// The same with all commands of the plan up to that time.
-  mutating func way(_ seed: UInt64) -> (commands: [Timed<Command>], at: Instant)? {
+  /// Plays the fault plan for a seed, and returns its commands up to the time when it reaches the goal.
+  /// Returns nil if it never does, or if the event budget runs out.
+  mutating func way(_ seed: UInt64) -> (commands: [Timed<Command>], reachedAt: Instant)? {
     guard !isSpent,
       let plan = try? FaultPlan(
         seed: seed, schema: scenario.system.schema, roster: scenario.roster, until: end)
     else { return nil }
     let settings = scenario.script.prefix { $0.position == .start }.map(\.content)
-    let planned = PlannedRun(plan, of: scenario.system, setup: scenario.setup, settings: settings)
-    eventsLeft -= planned.world.eventCount
-    var commands = planned.commands.filter { allowed?.contains($0.content.name) ?? true }
-    let reached = play(commands)
+    let plannedRun = PlannedRun(plan, of: scenario.system, setup: scenario.setup, settings: settings)
+    eventsLeft -= plannedRun.world.eventCount
+    var commands = plannedRun.commands.filter { allowed?.contains($0.content.name) ?? true }
+    let reachedAt = play(commands)
     if !isSpent { played += 1 }
-    guard let reached else { return nil }
-    commands.removeAll { $0.position.instant > reached }
-    return (commands, reached)
+    guard let reachedAt else { return nil }
+    commands.removeAll { $0.position.instant > reachedAt }
+    return (commands, reachedAt)
   }
 
-  /// Returns the first time at which all parts of the goal hold together if the learner gives these commands.
+  /// Plays the commands and returns the time at which they reach the goal, if they do.
   private mutating func play(_ commands: [Timed<Command>]) -> Instant? {
     guard !isSpent else { return nil }
-    let starting = scenario.script.count { $0.position == .start }
-    let observer = GoalObserver(goal, evidence: evidence, passing: starting)
+    let setupCommandCount = scenario.script.count { $0.position == .start }
+    let observer = GoalObserver(goal, evidence: evidence, passing: setupCommandCount)
     var playback = Playback(scenario, observer: observer)
-    let isWhole = playback.run(commands, to: Position(end), mostEvents: eventsLeft)
+    let didFinish = playback.run(commands, to: Position(end), mostEvents: eventsLeft)
     eventsLeft -= playback.world.eventCount
-    if !isWhole { eventsLeft = 0 }
+    if !didFinish { eventsLeft = 0 }
     return (playback.observer as? GoalObserver)?.reachedAt
   }
 
-  /// Removes commands that are not needed to reach the goal, first in large groups and then one by one.
+  /// Removes commands that aren't needed to reach the goal, first in large chunks and then one at a time.
+  ///
+  /// - Returns: The time at which the remaining commands reach the goal, or nil if none could be removed.
   @discardableResult
   mutating func shorten(_ commands: inout [Timed<Command>]) -> Instant? {
-    var at: Instant?
-    var size = commands.count / 2
-    while size > 0 {
+    var reachedAt: Instant?
+    var chunkSize = commands.count / 2
+    while chunkSize > 0 {
       var index = 0
       while index < commands.count {
-        var fewer = commands
-        fewer.removeSubrange(index..<min(index + size, fewer.count))
-        if let instant = play(fewer) { (commands, at) = (fewer, instant) } else { index += size }
+        var candidate = commands
+        candidate.removeSubrange(index..<min(index + chunkSize, candidate.count))
+        if let instant = play(candidate) {
+          commands = candidate
+          reachedAt = instant
+        } else {
+          index += chunkSize
+        }
       }
-      size /= 2
+      chunkSize /= 2
     }
-    return at
+    return reachedAt
   }
 }
 
-/// Finds the first time at which all parts of a goal hold together.
+/// Finds the first time at which all parts of a goal hold simultaneously.
 struct GoalObserver: Observer {
   private var parts: [Evaluator]
   private var evidence: LearnerState
   private(set) var reachedAt: Instant?
   private var traceCount = 0
-  /// The number of commands at the scenario's start that are still to come. The learner did not give them.
+  /// The number of the scenario's setup commands that have yet to appear in the trace. They don't count as
+  /// the learner's.
   private var passing: Int
 
   init(_ goal: Goal, evidence: LearnerState, passing: Int) {
-    // Traced conditions are cheap to read, so they come first. If one fails, the others are not evaluated.
+    // Conditions on the trace are cheap to check, so they go first and short-circuit the others.
     let conditions = goal.parts.map(\.condition)
     parts = (conditions.filter(\.needsTrace) + conditions.filter { !$0.needsTrace }).map { Evaluator($0) }
     self.evidence = evidence
@@ -184,8 +195,8 @@ struct GoalObserver: Observer {
         passing -= 1
         continue
       }
-      if let verb = world.traceLine(index).command?.name, !evidence.verbs.contains(verb) {
-        evidence.verbs.append(verb)
+      if let name = world.traceLine(index).command?.name, !evidence.verbs.contains(name) {
+        evidence.verbs.append(name)
       }
     }
     traceCount = world.traceCount

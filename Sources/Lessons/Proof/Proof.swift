@@ -2,77 +2,83 @@ import Conditions
 import Engine
 import Sessions
 
-/// Checks the claims of a lesson by simulation. Each goal must be open at first and reached by its solution.
-/// Answer keys must be true, runs and contrasts must be playable, and watches must fire.
+/// Checks a lesson's claims by simulation.
+///
+/// Every goal must start out unmet and be reached by its solution, answer keys must match what happens, runs
+/// and contrasts must be playable, and watches must fire.
 package enum Proof {
-  /// The seeds of the random faults against goals that are marked as impossible.
+  /// The default seeds for the random fault plans that are played against goals.
   package static let seeds: Range<UInt64> = 0..<200
 
-  /// One claim of a lesson, and what the simulation says about it.
+  /// The result of checking one of a lesson's claims.
   package struct Finding: Equatable, Sendable {
-    /// The line of the claim in the lesson.
+    /// The claim's line number in the lesson file.
     package let line: Int
-    /// The fence of the claim, such as `goal g1`.
+    /// The fence that makes the claim, such as `goal g1`.
     package let subject: String
-    /// The line inside the fence: the label of a goal's part, or the text of an option.
+    /// The item within the fence, if any: the label of a goal part or watch, or the text of an option.
     package let label: String?
     package let holds: Bool
-    /// The claim and the result, in one sentence.
+    /// A one-sentence description of the result.
     package let sentence: String
-    /// Commands that reach the goal: a short way to it, or one although it is marked as impossible.
+    /// A random script that reaches the goal, if the finding is about one.
     package var counterexample: Counterexample?
 
-    /// The finding as text, such as `goal g1, "label": sentence`.
+    /// The finding on one line, such as `goal g1, "label": message`.
     package var text: String {
       subject + (label.map { ", " + quotedForMessage($0) } ?? "") + ": " + sentence
     }
   }
 
-  /// Checks all claims of a lesson, and returns the findings in the order of its file.
+  /// Checks all of a lesson's claims and returns the findings in line order.
   ///
-  /// - Parameter seeds: The seeds of the random commands and faults that are played against goals.
+  /// - Parameters:
+  ///   - eventLimit: The maximum number of events across all scripted runs, replays and solutions.
+  ///   - seeds: The seeds for the random fault plans that are played against goals.
   package static func of(
     _ lesson: Lesson, eventLimit: Int = LessonLimits.events, seeds: Range<UInt64> = Proof.seeds
   ) -> [Finding] {
-    var walk = ProofWalk(lesson, PlayedRuns(eventLimit: eventLimit), seeds)
-    walk.walk()
-    let order = walk.findings.enumerated().sorted {
+    var prover = ProofWalk(lesson, PlayedRuns(eventLimit: eventLimit), seeds)
+    prover.walk()
+    let sortedFindings = prover.findings.enumerated().sorted {
       ($0.element.line, $0.offset) < ($1.element.line, $1.offset)
     }
-    return order.map(\.element)
+    return sortedFindings.map(\.element)
   }
 }
 
-/// Goes through a lesson as a learner would who does everything right.
+/// Walks through a lesson like a learner who does everything right, collecting findings along the way.
 struct ProofWalk {
-  /// An option whose truth can be checked only after a later run.
+  /// An option's `truth:` condition, which may have to wait for a later run before it can be checked.
   private struct OpenTruth {
     let subject: String
     let option: Question.Option
     let truth: CheckedCondition
   }
+
   let lesson: Lesson
   let scope: ConditionScope
   let played: PlayedRuns
   let seeds: Range<UInt64>
   private(set) var findings: [Proof.Finding] = []
   private var open: [OpenTruth] = []
-  /// The run that is on the screen, and the world at its end.
+  /// The run that the learner would have on screen, and its final state.
   var present: (run: Run, world: any World)?
   var evidence = LearnerState()
-  /// The watches of the step with their lines. `fired` says when and in which run a watch fired.
-  private var watches: [(watch: Watch, line: Int, fired: String?)] = []
-  /// The state at the beginning of the step.
+  /// The current step's watches. Once a watch fires, `firing` describes when and in which run.
+  private var watches: [(watch: Watch, line: Int, firing: String?)] = []
   var start = Start()
+
+  /// The prover's state at the start of a step.
   struct Start {
     var present: Run?
     var runCount = 0
     var evidence = LearnerState()
   }
 
-  init(_ lesson: Lesson, _ played: PlayedRuns, _ seeds: Range<UInt64>) {
+  init(_ lesson: Lesson, _ playedRuns: PlayedRuns, _ seeds: Range<UInt64>) {
     self.lesson = lesson
-    self.played = played
+    self.played = playedRuns
     self.seeds = seeds
     scope = ConditionScope(of: lesson)
   }
@@ -80,169 +86,185 @@ struct ProofWalk {
   var runs: RunsSoFar { RunsSoFar(played: played, count: played.runs.count) }
 
   mutating func find(
-    _ line: Int, _ subject: String, _ label: String? = nil, _ holds: Bool, _ sentence: String,
+    _ line: Int, _ subject: String, _ label: String? = nil, _ holds: Bool, _ message: String,
     counterexample: Counterexample? = nil
   ) {
     findings.append(
       Proof.Finding(
-        line: line, subject: subject, label: label, holds: holds, sentence: sentence,
+        line: line, subject: subject, label: label, holds: holds, sentence: message,
         counterexample: counterexample))
   }
 
-  func observer(_ goal: Goal? = nil, _ evidence: LearnerState = LearnerState()) -> ProofObserver {
-    ProofObserver(goal, watches: watches.map(\.watch), evidence: evidence, scope: scope)
+  mutating func pass(_ subject: String, line: Int, _ message: String) {
+    find(line, subject, nil, true, message)
+  }
+
+  mutating func fail(_ subject: String, line: Int, _ message: String) {
+    find(line, subject, nil, false, message)
+  }
+
+  func observer(_ goal: Goal? = nil, _ state: LearnerState = LearnerState()) -> ProofObserver {
+    ProofObserver(goal, watches: watches.map(\.watch), evidence: state, scope: scope)
   }
 
   mutating func walk() {
     for step in lesson.steps {
       guard walk(step) else { return }
     }
-    for truth in open { settle(truth) }
+    for entry in open { settle(entry) }
     if let scorecard = lesson.scorecard { prove(scorecard) }
   }
 
   /// Checks that a learner who follows the solutions passes the lesson.
   private mutating func prove(_ scorecard: Scorecard) {
     guard let run = played.runs.last(where: { scorecard.runs.contains($0.run.name) })?.run else {
-      return find(scorecard.line, "scorecard", nil, false, "no solution plays any of its runs")
+      fail("scorecard", line: scorecard.line, "no solution plays any of its runs")
+      return
     }
     let isPassed = scorecard.grade(run).isPassed
     find(scorecard.line, "scorecard", nil, isPassed, "the run \(run.name) \(isPassed ? "passes" : "fails")")
   }
 
-  /// Checks one step. Returns false if the lesson's runs execute too many events.
+  /// Checks one step. Returns false if the event budget runs out.
   private mutating func walk(_ step: Step) -> Bool {
     start = Start(present: present?.run, runCount: played.runs.count, evidence: evidence)
     watches = step.blocks.compactMap { block in
       if case .watch(let watch) = block.content { (watch, block.line, nil) } else { nil }
     }
-    var allowed: Allowed?
+    var activity: Allowed?
     for block in step.blocks {
       switch block.content {
-      case .act(let act):
-        allowed = act
+      case .act(let newActivity):
+        activity = newActivity
         continue
       case .run(let run): play(run, block.line)
       case .contrast(let contrast): play(contrast, block.line)
       case .predict(let question): ask(question, "predict \(question.id)", isPrediction: true)
       case .quiz(let question): ask(question, "quiz \(question.id)", isPrediction: false)
-      case .goal(let goal): prove(goal, block.line, allowed, isStretch: false)
-      case .stretch(let goal): prove(goal, block.line, allowed, isStretch: true)
+      case .goal(let goal): prove(goal, block.line, activity, isStretch: false)
+      case .stretch(let goal): prove(goal, block.line, activity, isStretch: true)
       case .await: break
       default: continue
       }
-      allowed = nil
+      activity = nil
       guard !played.isSpent else {
-        let limit = "its runs have too many events to prove"
-        find(block.line, "step \(step.id)", nil, false, "\(limit); end them earlier or lighten the workload")
+        let problem = "its runs have too many events to prove"
+        fail("step \(step.id)", line: block.line, "\(problem); end them earlier or lighten the workload")
         return false
       }
     }
     for watch in watches {
-      let sentence = watch.fired.map { "fires \($0)" } ?? "never fires in a run of its step"
-      find(watch.line, "watch", watch.watch.label, watch.fired != nil, sentence)
+      let message = watch.firing.map { "fires \($0)" } ?? "never fires in a run of its step"
+      find(watch.line, "watch", watch.watch.label, watch.firing != nil, message)
     }
     return true
   }
 
-  // MARK: runs
+  // MARK: Runs
 
-  private mutating func play(_ run: ScriptedRun, _ line: Int) {
-    let end = Position(lesson.end(of: run))
-    play(
-      Run(name: run.name, scenario: lesson.scenario(of: run), branches: Branches(end: end)),
-      "run \(run.name)",
-      line)
+  private mutating func play(_ scripted: ScriptedRun, _ line: Int) {
+    let end = Position(lesson.end(of: scripted))
+    let run = Run(name: scripted.name, scenario: lesson.scenario(of: scripted), branches: Branches(end: end))
+    play(run, "run \(scripted.name)", line)
   }
 
   private mutating func play(_ contrast: ReplayWithChange, _ line: Int) {
     let subject = "contrast \(contrast.name)"
     guard let original = runs.run(contrast.original) else {
-      return find(line, subject, nil, false, "the run \(contrast.original) is not defined before it")
+      fail(subject, line: line, "the run \(contrast.original) is not defined before it")
+      return
     }
     let replay = Session.replay(original, as: contrast.name, with: contrast.command)
-    // The command may have said who takes part, which another run cannot change any more.
+    // Try the command on its own first. It could be invalid, for example by changing which nodes exist.
     var world = Playback(replay.scenario).world
     do {
       try world.apply(contrast.command, by: .script)
-    } catch { return find(line, subject, nil, false, error.sentence(in: world.roster)) }
+    } catch {
+      fail(subject, line: line, error.sentence(in: world.roster))
+      return
+    }
     play(replay, subject, line, isContrast: true)
   }
 
-  /// Plays and bookmarks a run, which is then on the screen.
+  /// Plays a run, bookmarks it and makes it the current run.
   private mutating func play(_ run: Run, _ subject: String, _ line: Int, isContrast: Bool = false) {
     guard let playback = played.play(run, observer()) else { return }
     let world = playback.world
-    let refused = ProofWalk.refused(world)
-    if let refused, !isContrast {
-      find(line, subject, nil, false, refused)
+    if let refusal = Self.refused(world), !isContrast {
+      fail(subject, line: line, refusal)
     } else {
       let end = (world.now - .zero).text
-      find(line, subject, nil, true, "plays to \(end), \(world.eventCount) events")
+      pass(subject, line: line, "plays to \(end), \(world.eventCount) events")
     }
     note(playback, "in \(subject)")
     keep(run, world, isNamed: true)
   }
 
-  /// Returns the first command of a script that had no effect, with the reason.
+  /// Describes the first scripted command that was refused, or returns nil if none was.
   private static func refused(_ world: any World) -> String? {
     for index in 0..<world.traceCount where world.traceKind(index) == .note {
-      let line = world.traceLine(index)
-      guard case .refusal(let error, let command) = line.content else { continue }
+      let record = world.traceLine(index)
+      guard case .refusal(let error, let command) = record.content else { continue }
       return
-        "at \((line.time - .zero).text) \(CommandText(roster: world.roster).print(command)) does nothing: "
+        "at \((record.time - .zero).text) \(CommandText(roster: world.roster).print(command)) does nothing: "
         + error.sentence(in: world.roster, of: command)
     }
     return nil
   }
 
-  /// Records the watches that fired.
-  mutating func note(_ playback: Playback, _ place: String) {
+  /// Records which watches fired. `context` names the run, as in "in run first".
+  mutating func note(_ playback: Playback, _ context: String) {
     guard let observer = playback.observer as? ProofObserver else { return }
-    for (index, instant) in observer.fired.enumerated() where watches[index].fired == nil {
-      watches[index].fired = instant.map { "at \(($0 - .zero).text) \(place)" }
+    for (index, instant) in observer.fired.enumerated() where watches[index].firing == nil {
+      watches[index].firing = instant.map { "at \(($0 - .zero).text) \(context)" }
     }
   }
 
-  /// Puts a finished run on the screen, and checks the truths that waited for it.
+  /// Makes a finished run the current one, and checks the options that were waiting for it.
   mutating func keep(_ run: Run, _ world: any World, isNamed: Bool) {
     present = (run, world)
     if isNamed { played.add(run, world) }
-    let known = runs.names
-    let ready = open.filter { truth in truth.truth.runs.allSatisfy { known.contains($0) } }
-    open.removeAll { truth in truth.truth.runs.allSatisfy { known.contains($0) } }
-    for truth in ready { settle(truth) }
+    let runNames = runs.names
+    let isReady = { (entry: OpenTruth) in entry.truth.runs.allSatisfy(runNames.contains) }
+    let readyEntries = open.filter(isReady)
+    open.removeAll(where: isReady)
+    for entry in readyEntries { settle(entry) }
   }
 
-  // MARK: questions
+  // MARK: Questions
 
+  /// Answers a question correctly, and checks its options now or queues them until their runs exist.
   private mutating func ask(_ question: Question, _ subject: String, isPrediction: Bool) {
-    let known = runs.names
+    let runNames = runs.names
     for (index, option) in question.options.enumerated() {
       if option.isRight { evidence.answers.append((id: question.id, value: .int(index + 1))) }
       guard let truth = option.truth else { continue }
       let entry = OpenTruth(subject: subject, option: option, truth: truth)
-      let isReady = !isPrediction && present != nil && truth.runs.allSatisfy { known.contains($0) }
-      if isReady { settle(entry) } else { open.append(entry) }
+      let isReady = !isPrediction && present != nil && truth.runs.allSatisfy { runNames.contains($0) }
+      if isReady {
+        settle(entry)
+      } else {
+        open.append(entry)
+      }
     }
   }
 
+  /// Checks that an option's `truth:` condition holds if and only if the option is marked correct.
   private mutating func settle(_ entry: OpenTruth) {
-    let known = runs.names
-    if let missing = entry.truth.runs.first(where: { !known.contains($0) }) {
-      return find(
-        entry.option.line, entry.subject, entry.option.text, false, "no run \(missing) is ever played")
+    let runNames = runs.names
+    if let missingRun = entry.truth.runs.first(where: { !runNames.contains($0) }) {
+      find(entry.option.line, entry.subject, entry.option.text, false, "no run \(missingRun) is ever played")
+      return
     }
     let part = Goal.Part(label: "", condition: entry.truth, line: entry.option.line)
-    let begin = Position(.zero)
-    let fresh = Run(name: "main", scenario: lesson.scenario, branches: Branches(end: begin))
-    let follower = ProofObserver(Goal(id: nil, parts: [part]), scope: scope)
-    guard let playback = played.play(present?.run ?? fresh, follower),
+    let emptyRun = Run(name: "main", scenario: lesson.scenario, branches: Branches(end: Position(.zero)))
+    let initialObserver = ProofObserver(Goal(id: nil, parts: [part]), scope: scope)
+    guard let playback = played.play(present?.run ?? emptyRun, initialObserver),
       var observer = playback.observer as? ProofObserver
     else { return }
     observer.refresh(playback.world, runs)
     let holds = observer.page.marks(playback.world)[0]
-    let measured = observer.measured(part: 0, playback.world, runs)
+    let measurements = observer.measured(part: 0, playback.world, runs)
     let isRight = entry.option.isRight
     let verdict =
       switch (isRight, holds) {
@@ -253,6 +275,6 @@ struct ProofWalk {
       }
     find(
       entry.option.line, entry.subject, entry.option.text, isRight == holds,
-      measured.isEmpty ? verdict : "\(verdict): \(measured)")
+      measurements.isEmpty ? verdict : "\(verdict): \(measurements)")
   }
 }

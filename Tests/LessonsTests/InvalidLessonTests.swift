@@ -1,10 +1,8 @@
-import Views
-import Systems
 import Engine
 import Lessons
 import Testing
 
-/// A small lesson without faults; each test spoils one place.
+/// A small, valid lesson. The error tests each break it in one place.
 let soundLesson = """
   ---
   id: toy
@@ -71,38 +69,34 @@ let soundLesson = """
   """
 
 private func problems(_ text: String) -> [String] {
-  LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).problems.map(\.description)
+  parseLesson(text).problems.map(\.description)
 }
 
+/// Tests the errors that the lesson parser reports.
 @Suite struct WrongLessonsTests {
-  @Test func everyCommandMayBeAllowed() throws {
-    let verbs = CommandText.names.joined(separator: " ")
-    let lesson = try #require(
-      LessonText.parse(
-        soundLesson.replacing("allow: crash op", with: "allow: \(verbs)"), systems: .netsplit,
-        panels: PanelInfo.lessonNames
-      )
-      .lesson)
-    let allowed = lesson.steps.flatMap(\.blocks).compactMap { block in
-      if case .act(let allowed) = block.content { allowed.commands } else { nil }
+  @Test func `a step can allow any command`() throws {
+    let commandNames = CommandText.names.joined(separator: " ")
+    let text = soundLesson.replacing("allow: crash op", with: "allow: \(commandNames)")
+    let lesson = try #require(parseLesson(text).lesson)
+    let allowedCommands = lesson.steps.flatMap(\.blocks).compactMap { block in
+      if case .act(let activity) = block.content { activity.commands } else { nil }
     }
-    #expect(allowed == [CommandText.names])
+    #expect(allowedCommands == [CommandText.names])
   }
 
-  @Test func theSoundLessonIsSound() throws {
+  @Test func `the valid lesson parses without errors`() throws {
     #expect(problems(soundLesson) == [])
-    let lesson = try #require(
-      LessonText.parse(soundLesson, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+    let lesson = try #require(parseLesson(soundLesson).lesson)
     #expect(lesson.header.breaks == ["M1", "M2"] && lesson.header.needs == ["hello"])
     #expect(lesson.steps.map(\.id) == ["start", "ask"])
     #expect(lesson.steps[1].blocks.map(\.line) == [27, 35, 39, 43, 45, 50, 53, 56, 60])
   }
 
-  @Test func linesMayEndAsInWindows() {
+  @Test func `Windows line endings are accepted`() {
     #expect(problems(soundLesson.replacing("\n", with: "\r\n")) == [])
   }
 
-  /// What is replaced, by what, and what is then wrong.
+  /// Edits that each break the lesson: the old text, the new text and the expected errors.
   static let spoiled: [(String, String, [String])] = [
     ("chapter: 1\n", "", ["1:1: the front matter has no \"chapter\""]),
     ("chapter: 1", "chapter: one", ["4:10: \"chapter\" must be a number from 1 to 99, found \"one\""]),
@@ -229,40 +223,41 @@ private func problems(_ text: String) -> [String] {
   ]
 
   @Test(arguments: spoiled.indices)
-  func everyFaultIsNamedWithItsPlace(_ index: Int) throws {
+  func `each error is reported with its location`(_ index: Int) throws {
     let (old, new, expected) = Self.spoiled[index]
     let ranges = soundLesson.ranges(of: old)
     let range = try #require(ranges.first, "\(old)")
-    let found = problems(soundLesson.replacingCharacters(in: range, with: new))
-    #expect(found == expected)
+    let errors = problems(soundLesson.replacingCharacters(in: range, with: new))
+    #expect(errors == expected)
   }
 
-  @Test func wrongCommandsAndSystemsAreFoundWithTheirPlace() {
-    let noSystem = problems(soundLesson.replacing("system ping-stream", with: "system ping-steam"))
-    #expect(noSystem.first?.hasPrefix("14:8: ") == true)
-    #expect(noSystem.first?.hasSuffix("did you mean \"ping-stream\"?") == true)
-    let noCommand = problems(soundLesson.replacing("at 1s crash n2\nuntil", with: "at 1s crush n2\nuntil"))
-    #expect(noCommand.first?.hasPrefix("22:7: ") == true)
-    let noNode = problems(soundLesson.replacing("set count 3", with: "crash n9"))
-    #expect(noNode.first?.hasPrefix("54:35: ") == true)
+  @Test func `unknown systems, commands and nodes are reported with their location`() {
+    let systemErrors = problems(soundLesson.replacing("system ping-stream", with: "system ping-steam"))
+    #expect(systemErrors.first?.hasPrefix("14:8: ") == true)
+    #expect(systemErrors.first?.hasSuffix("did you mean \"ping-stream\"?") == true)
+    let commandErrors = problems(
+      soundLesson.replacing("at 1s crash n2\nuntil", with: "at 1s crush n2\nuntil"))
+    #expect(commandErrors.first?.hasPrefix("22:7: ") == true)
+    let nodeErrors = problems(soundLesson.replacing("set count 3", with: "crash n9"))
+    #expect(nodeErrors.first?.hasPrefix("54:35: ") == true)
   }
 
-  @Test func aFileWithManyFaultsReportsThemInOrderAndNotWithoutEnd() {
+  @Test func `errors are sorted by location and capped`() {
     var text = soundLesson
     for index in 0..<300 { text += "\n```x\(index)\n```" }
-    let found = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).problems
-    #expect(found.count == 100)
-    #expect(zip(found, found.dropFirst()).allSatisfy { ($0.line, $0.column) <= ($1.line, $1.column) })
-    var steps = soundLesson
-    for index in 0..<300 { steps += "\n## step\(index) · Title" }
-    #expect(problems(steps).map { $0.split(separator: ": ").last } == ["more than 200 steps"])
+    let errors = parseLesson(text).problems
+    #expect(errors.count == 100)
+    #expect(zip(errors, errors.dropFirst()).allSatisfy { ($0.line, $0.column) <= ($1.line, $1.column) })
+    var textWithManySteps = soundLesson
+    for index in 0..<300 { textWithManySteps += "\n## step\(index) · Title" }
+    #expect(problems(textWithManySteps).map { $0.split(separator: ": ").last } == ["more than 200 steps"])
   }
 }
 
 extension String {
   fileprivate func replacingCharacters(in range: Range<Index>, with text: String) -> String {
-    var out = self
-    out.replaceSubrange(range, with: text)
-    return out
+    var result = self
+    result.replaceSubrange(range, with: text)
+    return result
   }
 }

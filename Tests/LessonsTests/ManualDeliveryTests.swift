@@ -1,10 +1,8 @@
-import Views
-import Systems
 import Lessons
 import Sampling
 import Testing
 
-/// A goal that only the order of deliveries reaches.
+/// Tests a goal that depends on the order in which the learner delivers messages.
 @Suite struct HandDeliveryTests {
   private static func text(_ solution: String) -> String {
     """
@@ -40,15 +38,13 @@ import Testing
     """
   }
 
-  @Test(.long) func `deliveries by hand reach a goal, and another order does not`() throws {
-    let right = [3, 1, 2].map { "at 1s deliver n1>n2 number \($0)" }.joined(separator: "\n")
-    let (parsed, problems) = LessonText.parse(
-      Self.text(right), systems: .netsplit, panels: PanelInfo.lessonNames)
+  @Test(.long) func `only the right delivery order reaches the goal`() throws {
+    let correctOrder = [3, 1, 2].map { "at 1s deliver n1>n2 number \($0)" }.joined(separator: "\n")
+    let (parsed, problems) = parseLesson(Self.text(correctOrder))
     let findings = Proof.of(try #require(parsed, "\(problems)"))
     #expect(findings.allSatisfy { $0.holds }, "\(findings.map(\.text))")
-    let wrong = [1, 3, 2].map { "at 1s deliver n1>n2 number \($0)" }.joined(separator: "\n")
-    let other = try #require(
-      LessonText.parse(Self.text(wrong), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
-    #expect(Proof.of(other).contains { !$0.holds && $0.text.contains("[1, 3, 2]") })
+    let wrongOrder = [1, 3, 2].map { "at 1s deliver n1>n2 number \($0)" }.joined(separator: "\n")
+    let wrongLesson = try #require(parseLesson(Self.text(wrongOrder)).lesson)
+    #expect(Proof.of(wrongLesson).contains { !$0.holds && $0.text.contains("[1, 3, 2]") })
   }
 }

@@ -1,4 +1,3 @@
-import Views
 import Engine
 import Foundation
 import Sampling
@@ -16,7 +15,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
 /// Every error message of the lesson parser and checker is either in `Tests/Golden/lesson-errors.txt`, next
 /// to an input that causes it, or expected by another test.
 @Suite struct EveryMessageTests {
-  /// What is replaced in the sound lesson, and by what.
+  /// Edits that each break the valid lesson, as pairs of old and new text.
   static let spoiled: [(String, String)] = [
     ("id: toy\n", "id: toy\n" + String(repeating: "#\n", count: 60)),
     ("id: toy\n", "- a\n- b\n"), ("---\nid: toy", "---\njust words\n---\nid: toy"),
@@ -66,6 +65,8 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     ("```run first", "```run 1st"), ("```show", "```"), ("- [ ] That.", "- [ ] That.\n- [ ] "),
     ("Some **words**", String(repeating: "x\n\n", count: 530_000)),
   ]
+
+  /// Conditions that each produce an error.
   static let conditions = [
     "-n1.role == 1", "n1.label == \"a\\b\"", "abs(1, 2) == 1", "abs(n1.up) == 1", "did(\"crash\")",
     "answered(p1)", "any(x in nodes where any(x in ops where x.acked))", "in_run(alone, any(labels))",
@@ -74,55 +75,53 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     "any(a, b in ops where any(c, d in ops where a.attempts + b.attempts < c.attempts))",
   ]
 
-  /// A text in one line, shortened.
+  /// Returns the text on a single line, truncated if it's long.
   private static func shown(_ text: String) -> String {
     let line = text.replacing("\n", with: "⏎")
     return line.count > 70 ? "\(line.prefix(30))… (\(line.count) characters)" : line
   }
 
+  /// Returns the expected contents of the golden file: each invalid input, followed by its errors.
   private static func messages() throws -> String {
-    let sound = soundLesson
-    var out = ["# What is wrong, and what the reader says: line:column: message"]
-    #expect(LessonText.parse(sound, systems: .netsplit, panels: PanelInfo.lessonNames).problems == [])
+    var lines = ["# Invalid inputs, each followed by its errors as line:column: message"]
+    #expect(parseLesson(soundLesson).problems == [])
     for (old, new) in spoiled {
-      let range = try #require(sound.firstRange(of: old), "\(old)")
-      var text = sound
+      let range = try #require(soundLesson.firstRange(of: old), "\(old)")
+      var text = soundLesson
       text.replaceSubrange(range, with: new)
-      let problems = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).problems
-      #expect(!problems.isEmpty, "\(shown(new)) is taken")
-      out += ["", "\(shown(old)) -> \(shown(new))"] + problems.prefix(4).map { "  \($0)" }
+      let problems = parseLesson(text).problems
+      #expect(!problems.isEmpty, "\(shown(new)) was accepted")
+      lines += ["", "\(shown(old)) -> \(shown(new))"] + problems.prefix(4).map { "  \($0)" }
     }
-    let empty = try #require(sound.components(separatedBy: "## start").first)
-    out +=
+    let lessonWithoutSteps = try #require(soundLesson.components(separatedBy: "## start").first)
+    lines +=
       ["", "no step"]
-      + LessonText.parse(empty, systems: .netsplit, panels: PanelInfo.lessonNames).problems.prefix(4).map {
-        "  \($0)"
-      }
-    let long = "netsplit progress 1\n" + String(repeating: "\n", count: 100_001)
-    let tooLong = #expect(throws: Diagnostic.self) { try Progress(parsing: long) }
-    out += ["", "progress of 100,002 lines", "  \(tooLong?.description ?? "")"]
+      + parseLesson(lessonWithoutSteps).problems.prefix(4).map { "  \($0)" }
+    let oversizedProgress = "netsplit progress 1\n" + String(repeating: "\n", count: 100_001)
+    let sizeError = #expect(throws: Diagnostic.self) { try Progress(parsing: oversizedProgress) }
+    lines += ["", "progress of 100,002 lines", "  \(sizeError?.description ?? "")"]
     let schema = try Catalog.netsplit.entry(named: "heartbeat-failover").schema
     let roster = Roster(nodes: ["n1", "n2", "n3"])
     let scope = ConditionScope(schema, roster: roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])
-    let silent = try Catalog.netsplit.entry(named: "ping-stream").schema
-    let without = ConditionScope(silent, roster: Roster(nodes: ["n1", "n2"]))
-    out += ["", "# Conditions"]
+    let clientlessSchema = try Catalog.netsplit.entry(named: "ping-stream").schema
+    let clientlessScope = ConditionScope(clientlessSchema, roster: Roster(nodes: ["n1", "n2"]))
+    lines += ["", "# Conditions"]
     for text in conditions {
-      let place = text.hasPrefix("linearizable") ? without : scope
-      let problem = #expect(throws: Diagnostic.self, "\(text) is taken") {
-        try ConditionCheck.check(ConditionText.parse(text, at: SourceLocation(1, 1)), in: place)
+      let conditionScope = text.hasPrefix("linearizable") ? clientlessScope : scope
+      let problem = #expect(throws: Diagnostic.self, "\(text) was accepted") {
+        try ConditionCheck.check(ConditionText.parse(text, at: SourceLocation(1, 1)), in: conditionScope)
       }
-      out += ["", text, "  \(problem?.description ?? "")"]
+      lines += ["", text, "  \(problem?.description ?? "")"]
     }
-    return out.joined(separator: "\n") + "\n"
+    return lines.joined(separator: "\n") + "\n"
   }
 
-  @Test(.long) func everyWrongTextHasTheMessageOfTheGoldenFile() throws {
+  @Test(.long) func `errors match the golden file`() throws {
     try GoldenFile("lesson-errors.txt").check(Self.messages())
   }
 
-  /// Messages that no text can cause: guards against a system without tables, or a form that the parser
-  /// never makes.
+  /// Messages that no input can trigger. They guard against a system without tables, or against syntax trees
+  /// that the parser never builds.
   private static let guards = [
     "this system has no links", "this system has no table of nodes", "\"held\" needs a time such as 2s",
     "\"at\" needs a time such as 4s", "nothing is asked of the runs", "rename one of them",
@@ -130,51 +129,52 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     "a fence must begin with its type", "write an option as - [x] right",
   ]
 
-  @Test(.long) func everyMessageOfTheReaderIsExpectedSomewhere() throws {
+  @Test(.long) func `every error message is covered by a test`() throws {
     let golden = try GoldenFile("lesson-errors.txt").read()
-    let tests = try Self.literals(below: "Tests/LessonsTests").joined(separator: "\n")
-    let known = golden + tests
-    var missing: [String] = []
+    let testLiterals = try Self.literals(below: "Tests/LessonsTests").joined(separator: "\n")
+    let expectations = golden + testLiterals
+    var uncovered: [String] = []
     let folders = ["Sources/Lessons", "Sources/Conditions"]
     for message in try folders.flatMap({ try Self.literals(below: $0, calls: true) }) {
-      let parts = message.split(separator: "\u{0}").map(String.init)
+      let fragments = message.split(separator: "\u{0}").map(String.init)
       guard message.count >= 12, !Self.guards.contains(where: message.contains) else { continue }
-      let isKnown = known.split(separator: "\n").contains { line in
+      let isCovered = expectations.split(separator: "\n").contains { line in
         var rest = line[...]
-        return parts.allSatisfy { part in
+        return fragments.allSatisfy { part in
           guard let range = rest.firstRange(of: part) else { return false }
           rest = rest[range.upperBound...]
           return true
         }
       }
-      if !isKnown { missing.append(message.replacing("\u{0}", with: "…")) }
+      if !isCovered { uncovered.append(message.replacing("\u{0}", with: "…")) }
     }
-    #expect(missing == [])
+    #expect(uncovered == [])
   }
 
-  /// The texts between quotes in Swift files, what is put into them as a zero.
+  /// Returns the string literals in a folder's Swift files, with each interpolation replaced by a NUL.
   ///
-  /// - Parameter calls: only those inside of `report(...)`, `error(...)` and `Diagnostic(...)`.
+  /// - Parameter onlyDiagnostics: Whether to return only the literals inside `report(...)`, `error(...)` and
+  ///   `Diagnostic(...)`.
   private static func literals(below folder: String, calls: Bool = false) throws -> [String] {
-    let place = root.appending(path: folder)
-    var out: [String] = []
-    for name in try FileManager.default.subpathsOfDirectory(atPath: place.path).sorted()
+    let directory = root.appending(path: folder)
+    var literals: [String] = []
+    for name in try FileManager.default.subpathsOfDirectory(atPath: directory.path).sorted()
     where name.hasSuffix(".swift") {
-      let text = try String(contentsOf: place.appending(path: name), encoding: .utf8)
+      let text = try String(contentsOf: directory.appending(path: name), encoding: .utf8)
       var reader = LiteralReader(text.replacing(/"\s*\n\s*\+ "/, with: ""))
       reader.read()
-      out += reader.literals.filter { !calls || $0.isInCall }.map(\.text)
+      literals += reader.literals.filter { !calls || $0.isInCall }.map(\.text)
     }
-    return out
+    return literals
   }
 }
 
-/// Finds the texts between quotes in Swift source.
+/// Extracts the string literals from Swift source code.
 private struct LiteralReader {
   private let characters: [Character]
   private(set) var literals: [(text: String, isInCall: Bool)] = []
   private var offset = 0
-  /// Whether each open parenthesis is that of a message.
+  /// For each open parenthesis, whether it belongs to a call that reports an error.
   private var open: [Bool] = []
   private var word = ""
 

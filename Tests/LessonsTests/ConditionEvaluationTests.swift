@@ -6,10 +6,11 @@ import Sessions
 import Testing
 import Wording
 
-/// Runs whose worlds are given.
+/// Fake runs, each consisting of just its final world.
 struct ToyRuns: Runs {
   var worlds: [(name: String, world: ToyWorld)]
   var names: [String] { worlds.map(\.name) }
+
   func final(of run: String, evaluating condition: CheckedCondition) -> Value? {
     guard let world = worlds.first(where: { $0.name == run })?.world else { return nil }
     var evaluator = Evaluator(condition)
@@ -18,6 +19,7 @@ struct ToyRuns: Runs {
   }
 }
 
+/// Tests the evaluation of conditions.
 @Suite struct ConditionRunTests {
   private static let values: [(String, String)] = [
     ("count(nodes)", "3"), ("count(nodes where up)", "2"), ("any(nodes where not up)", "on"),
@@ -63,30 +65,33 @@ struct ToyRuns: Runs {
     ("share(runs where load > 0.5)", "0.5"),
     ("true or n1.term == 2", "on"), ("9223372036 * 1000000000 * 10", "-"),
   ]
-  @Test(arguments: values) func everyOperatorGivesItsValue(_ text: String, _ value: String) throws {
-    var other = ToyWorld.usual
-    other.globals["load"] = .number(0.75)
-    other.tables["nodes"]?[0][1] = .bool(false)
-    let runs = ToyRuns(worlds: [("alone", .usual), ("majority", other)])
-    let evidence = LearnerState(
+
+  @Test(arguments: values) func `each operator evaluates to the expected value`(
+    _ text: String, _ value: String
+  ) throws {
+    var majorityWorld = ToyWorld.usual
+    majorityWorld.globals["load"] = .number(0.75)
+    majorityWorld.tables["nodes"]?[0][1] = .bool(false)
+    let runs = ToyRuns(worlds: [("alone", .usual), ("majority", majorityWorld)])
+    let learnerState = LearnerState(
       verbs: ["crash"], answers: [("q-one", .int(2))],
       claims: [("n1", true), ("n2", false), ("n3", true)].map { name, isRight in
         JudgedClaim(
           .label(EventLabel(EventName("n2", 2), EventName(name, 1), .after)), isRight: isRight)
       }, goals: ["g1"], tries: 2, idle: .seconds(2))
     let condition = try checked(text, as: nil)
-    let found = Evaluator(condition).value(in: ToyWorld.usual, evidence: evidence, runs: runs)
-    #expect(found.description == value)
+    let result = Evaluator(condition).value(in: ToyWorld.usual, evidence: learnerState, runs: runs)
+    #expect(result.description == value)
   }
 
-  @Test func withoutRunsAndTablesNothingHolds() throws {
+  @Test func `conditions on missing runs and tables don't hold`() throws {
     let world = ToyWorld()
     #expect(!Evaluator(try checked("in_run(alone, load) >= 0.0")).holds(in: world))
     #expect(!Evaluator(try checked("any(runs)")).holds(in: world))
     #expect(!Evaluator(try checked("n1.up or not n1.up")).holds(in: world))
   }
 
-  /// Worlds at irregular times in which n1 and n2 go up and down.
+  /// Returns a sequence of worlds, at irregular times, in which n1 and n2 go up and down at random.
   static func story(_ random: inout Random) -> [ToyWorld] {
     var world = ToyWorld.usual
     world.instant = .zero
@@ -108,27 +113,28 @@ struct ToyRuns: Runs {
       "always(held(n2.up, 500ms) or not ever(not n1.up))", "held(ever(not n2.up) and n1.up, 700ms)",
       "not ever(not n1.up) or held(no(nodes where not up), 1s)", "first(n3.term == 4) >= 3s",
     ])
-  func followingEventByEventEqualsLookingAtAllOfThePast(_ text: String) throws {
+  func `incremental evaluation matches brute force over the whole trace`(_ text: String) throws {
     let condition = try checked(text)
     let expression = try ConditionText.parse(text, at: SourceLocation(1, 1))
     var random = Random(seed: 5, stream: text)
     for _ in 0..<40 {
-      let story = Self.story(&random)
+      let timeline = Self.story(&random)
       var evaluator = Evaluator(condition)
-      for (index, world) in story.enumerated() {
+      for (index, world) in timeline.enumerated() {
         let snapshot = evaluator
         evaluator.observe(world)
-        let slow = try BruteForce(worlds: Array(story[...index])).value(expression)
-        #expect(evaluator.value(in: world) == slow, "\(text) at \(index)")
-        var again = snapshot
-        again.observe(world)
-        #expect(again == evaluator)
+        let expected = try BruteForce(worlds: Array(timeline[...index])).value(expression)
+        #expect(evaluator.value(in: world) == expected, "\(text) at \(index)")
+        var restored = snapshot
+        restored.observe(world)
+        #expect(restored == evaluator)
       }
     }
   }
 }
 
-/// Evaluates the words about the trace by their definition, over all worlds so far.
+/// A reference implementation that evaluates temporal operators straight from their definitions, by scanning
+/// every world so far.
 struct BruteForce {
   let worlds: [ToyWorld]
 
@@ -158,8 +164,9 @@ struct BruteForce {
       while start > 0, try holds(inner, at: start - 1) { start -= 1 }
       return .bool(worlds[index].now - worlds[start].now >= span)
     case .before(let first, let second):
-      guard let a = try firstIndex(first, upTo: index) else { return .bool(false) }
-      return .bool(try firstIndex(second, upTo: index).map { a < $0 } ?? true)
+      guard let firstHit = try firstIndex(first, upTo: index) else { return .bool(false) }
+      guard let secondHit = try firstIndex(second, upTo: index) else { return .bool(true) }
+      return .bool(firstHit < secondHit)
     case .binary(let symbol, let left, let right) where symbol == .less || symbol == .atLeast:
       guard case .time(let a) = try value(left, at: index), case .time(let b) = try value(right, at: index)
       else {
@@ -170,7 +177,7 @@ struct BruteForce {
     }
   }
 
-  /// An expression that only looks at the present.
+  /// Evaluates an expression without temporal operators in a single world.
   private func plain(_ expression: Expression, at index: Int) throws -> Value {
     let condition = try ConditionCheck.check(expression, as: nil, in: toyScope)
     return Evaluator(condition).value(in: worlds[index])

@@ -1,42 +1,40 @@
-import Views
 import Engine
 import Sampling
 import Sessions
-import Systems
 import Testing
 import Wording
 
 @testable import Conditions
 @testable import Lessons
 
-/// What a condition of `split-brain` may name, and its scenario with a cut and two writes.
+/// The `split-brain` lesson, and a scope for checking conditions against it.
 private struct Course {
   let lesson: Lesson
   let scope: ConditionScope
+
   init() throws {
-    lesson = try #require(
-      LessonText.parse(
-        try lessonText("05-consensus/25-split-brain"), systems: .netsplit, panels: PanelInfo.lessonNames
-      ).lesson)
+    lesson = try #require(parseLesson(try lessonText("05-consensus/25-split-brain")).lesson)
     let schema = lesson.scenario.system.schema
     scope = ConditionScope(
       schema, roster: lesson.scenario.roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])
   }
+
   func checked(_ text: String, as type: ValueType? = .bool) throws -> CheckedCondition {
     try ConditionCheck.check(ConditionText.parse(text, at: SourceLocation(1, 1)), as: type, in: scope)
   }
 }
 
-/// Looks at a world after every event, and asks for values after every so many.
+/// Samples conditions as a run plays, and checks the event log's vector timestamps against the engine's.
 private struct Everything: Observer {
   var evaluators: [Evaluator]
   var log = EventLog()
-  /// After how many observations the values are asked for.
+  /// The number of observations between samples.
   var stride = 1
   private(set) var observed = 0
   var values: [[Value]] = []
   var wrongStamps: [String] = []
   var times: [Instant] = []
+
   mutating func observe(_ world: any World) {
     for index in evaluators.indices { evaluators[index].observe(world) }
     observed += 1
@@ -46,25 +44,26 @@ private struct Everything: Observer {
     }
     log.follow(world)
     for node in world.nodes + world.roster.ids.map({ world.node($0) }).filter(\.isClient) {
-      let last = log.rows.last { $0[1] == .text(node.name) && $0[4] != .none }
-      let stamp = last.map { $0[4] } ?? .clock(Array(repeating: 0, count: node.vector.count))
-      if stamp != .clock(node.vector) { wrongStamps.append("\(node.name) at \(world.now): \(stamp)") }
+      let lastRow = log.rows.last { $0[1] == .text(node.name) && $0[4] != .none }
+      let timestamp = lastRow.map { $0[4] } ?? .clock(Array(repeating: 0, count: node.vector.count))
+      if timestamp != .clock(node.vector) { wrongStamps.append("\(node.name) at \(world.now): \(timestamp)") }
     }
   }
 }
 
+/// Tests the condition language's built-in functions and their documentation.
 @Suite struct ConditionWordTests {
-  @Test func everyExampleOfHelpIsACondition() throws {
-    let course = try Course()
+  @Test func `every example in the help is a valid condition`() throws {
+    let fixture = try Course()
     for word in ConditionWord.all {
       let expression = try ConditionText.parse(word.example, at: SourceLocation(1, 1))
       #expect(try ConditionText.parse(expression.text, at: SourceLocation(1, 1)) == expression)
-      #expect(throws: Never.self, "\(word.name): \(word.example)") { try course.checked(word.example) }
+      #expect(throws: Never.self, "\(word.name): \(word.example)") { try fixture.checked(word.example) }
       #expect(!word.sentence.isEmpty && !word.form.isEmpty)
     }
   }
 
-  @Test func everyWordOfTheLanguageIsInHelp() {
+  @Test func `the help documents every keyword, operator and unit`() {
     let names = ConditionWord.all.map(\.name)
     #expect(Set(names).count == names.count)
     let words =
@@ -80,11 +79,11 @@ private struct Everything: Observer {
     }
   }
 
-  @Test func everyFunctionOfHelpIsKnownToTheChecker() throws {
-    let course = try Course()
+  @Test func `the checker knows every function in the help`() throws {
+    let fixture = try Course()
     for name in ConditionWord.functions {
-      let message = #expect(throws: Diagnostic.self) { try course.checked("\(name)(1, 2, 3) == 1") }
-      #expect(message?.message.contains("is not known") == false, "\(name)")
+      let error = #expect(throws: Diagnostic.self) { try fixture.checked("\(name)(1, 2, 3) == 1") }
+      #expect(error?.message.contains("is not known") == false, "\(name)")
     }
   }
 
@@ -103,17 +102,17 @@ private struct Everything: Observer {
     ("at(n1.up, n2.up)", "4: found \"n1\", expected a time such as 4s"),
     ("at(3, n2.up)", "4: found \"3\", expected a time such as 4s"),
   ])
-  func wrongUseIsNamedWithItsPlace(_ text: String, _ message: String) throws {
-    let course = try Course()
-    let found = #expect(throws: Diagnostic.self) { try course.checked(text) }
-    #expect(found.map { "\($0.column): \($0.message)" } == message)
+  func `invalid arguments are reported with their column`(_ text: String, _ message: String) throws {
+    let fixture = try Course()
+    let error = #expect(throws: Diagnostic.self) { try fixture.checked(text) }
+    #expect(error.map { "\($0.column): \($0.message)" } == message)
   }
 
   private func play(
     _ conditions: [String], seed: UInt64 = 21, stride: Int = 1, until end: Duration = .seconds(4)
-  ) throws -> (seen: Everything, world: any World) {
-    let course = try Course()
-    var scenario = course.lesson.scenario
+  ) throws -> (sampler: Everything, world: any World) {
+    let fixture = try Course()
+    var scenario = fixture.lesson.scenario
     scenario.seed = seed
     let schema = scenario.system.schema
     let script = try ScriptText.read(
@@ -122,66 +121,69 @@ private struct Everything: Observer {
         "2s op east write cart \"lamp\"", "2500ms crash n3", "2800ms duplicate n2>n1 heartbeat#5", "3s heal",
         "3200ms restart n3", "until 4s",
       ], text: CommandText(roster: scenario.roster, schema: schema))
-    let evaluators = try conditions.map { Evaluator(try course.checked($0, as: nil)) }
+    let evaluators = try conditions.map { Evaluator(try fixture.checked($0, as: nil)) }
     let run = Run(
       name: "main", scenario: scenario,
       branches: Branches(
         commands: script.commands.filter { $0.position.instant <= .zero + end }, end: Position(.zero + end)))
-    let end = Playback(playing: run, observer: Everything(evaluators: evaluators, stride: stride))
-    return (try #require(end.observer as? Everything), end.world)
+    let playback = Playback(playing: run, observer: Everything(evaluators: evaluators, stride: stride))
+    return (try #require(playback.observer as? Everything), playback.world)
   }
 
   @Test(arguments: [21, 22, 23] as [UInt64])
-  func stampsMadeAgainFromTheTraceAreThoseOfTheEngine(_ seed: UInt64) throws {
-    let (seen, world) = try play([], seed: seed)
-    #expect(seen.wrongStamps == [])
-    #expect(seen.log.rows.count > 100 && world.rows(of: "events") == seen.log.rows)
+  func `timestamps rebuilt from the trace match the engine's`(_ seed: UInt64) throws {
+    let (sampler, world) = try play([], seed: seed)
+    #expect(sampler.wrongStamps == [])
+    #expect(sampler.log.rows.count > 100 && world.rows(of: "events") == sampler.log.rows)
   }
 
-  @Test(.long) func aQueryOverEventsThatLooksAtEachOnceSaysWhatLookingAtAllSays() throws {
+  @Test(.long) func `an incremental query over events matches a full scan`() throws {
     let filters = [
       "concurrent(a, b) and a.lamport + 5 <= b.lamport", "happened_before(a, b) and a.lamport >= b.lamport",
       "happened_before(a, b) and a.kind == send and b.kind == receive and a.message == b.message",
     ]
-    // A filter that reads the time of the run cannot be remembered: it is asked of all rows each time.
-    let known = filters.map { "count(a, b in events where \($0))" }
-    let asked = filters.map { "count(a, b in events where \($0) and now >= 0s)" }
-    let (seen, world) = try play(
-      known + asked + ["any(events where kind == lost)", "no(events where kind == lost)"], stride: 5,
+    // A filter that depends on `now` can't be cached, so it rescans all rows every time.
+    let incrementalQueries = filters.map { "count(a, b in events where \($0))" }
+    let fullScanQueries = filters.map { "count(a, b in events where \($0) and now >= 0s)" }
+    let lossQueries = ["any(events where kind == lost)", "no(events where kind == lost)"]
+    let (sampler, world) = try play(
+      incrementalQueries + fullScanQueries + lossQueries, stride: 5,
       until: .milliseconds(2_100))
-    let last = seen.evaluators.map { $0.value(in: world) }
-    #expect(Array(last[..<3]) == Array(last[3..<6]))
-    #expect(last[0] != .int(0) && last[1] == .int(0) && last[2] != .int(0))
-    #expect(last[6] == .bool(true) && last[7] == .bool(false))
-    #expect(seen.values.count >= 5)
-    for (time, values) in zip(seen.times, seen.values) {
+    let finalValues = sampler.evaluators.map { $0.value(in: world) }
+    #expect(Array(finalValues[..<3]) == Array(finalValues[3..<6]))
+    #expect(finalValues[0] != .int(0) && finalValues[1] == .int(0) && finalValues[2] != .int(0))
+    #expect(finalValues[6] == .bool(true) && finalValues[7] == .bool(false))
+    #expect(sampler.values.count >= 5)
+    for (time, values) in zip(sampler.times, sampler.values) {
       #expect(Array(values[..<3]) == Array(values[3..<6]), "at \(time)")
     }
   }
 
-  @Test func atIsWhatHeldWhenTheRunPassedThatTime() throws {
-    let (seen, _) = try play([
+  @Test func `the at operator returns the value that held at the given time`() throws {
+    let (sampler, _) = try play([
       "at(2s, count(nodes where role == primary) >= 2)", "at(500ms, count(nodes where role == primary) == 1)",
       "at(9s, n1.up)", "at(2700ms, n3.down)", "at(3500ms, n3.down)",
       "count(nodes where role == primary) >= 2",
     ])
-    let last = try #require(seen.values.last)
-    #expect(last == [.bool(true), .bool(true), .none, .bool(true), .bool(false), last[5]])
-    for (time, values) in zip(seen.times, seen.values) where time - .zero < .seconds(2) {
+    let finalValues = try #require(sampler.values.last)
+    #expect(finalValues == [.bool(true), .bool(true), .none, .bool(true), .bool(false), finalValues[5]])
+    for (time, values) in zip(sampler.times, sampler.values) where time - .zero < .seconds(2) {
       #expect(values[0] == .none)
     }
-    // Before the run is past 2 s, what counts is what holds at its last event.
-    let held = seen.times.lastIndex { $0 - .zero <= .seconds(2) }.map { seen.values[$0][5] }
-    #expect(held == last[0])
+    // `at(2s, ...)` takes its value from the last event at or before 2 s.
+    let valueAtTwoSeconds = sampler.times.lastIndex { $0 - .zero <= .seconds(2) }.map {
+      sampler.values[$0][5]
+    }
+    #expect(valueAtTwoSeconds == finalValues[0])
   }
 
-  @Test func linksAreAskedByTheirEnds() throws {
-    let (seen, _) = try play([
+  @Test func `links are looked up by their endpoints`() throws {
+    let (sampler, _) = try play([
       "ever(not reachable(n1, n2))", "reachable(n1, n2)", "link(n1, n2).rtt == 40ms", "link(n1, n1).cut",
       "ever(link(n1, n2).cut and reachable(n2, n3))", "ever(not reachable(n2, n3) and not link(n2, n3).cut)",
     ])
     #expect(
-      seen.values.last == [
+      sampler.values.last == [
         .bool(true), .bool(true), .bool(true), .none, .bool(true), .bool(true),
       ])
   }

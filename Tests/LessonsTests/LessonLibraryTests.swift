@@ -1,13 +1,14 @@
-import Views
 import Foundation
 import Sampling
 import Systems
 import Lessons
 import Testing
+import Views
 
-/// A folder of its own that is gone with the test.
+/// A temporary folder that's deleted when the test releases it.
 final class TemporaryFolder {
   let path: String
+
   init() throws {
     path = (NSTemporaryDirectory() as NSString).appendingPathComponent("netsplit-\(UUID().uuidString)")
     try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
@@ -24,10 +25,12 @@ final class TemporaryFolder {
   }
 }
 
+/// Tests how lessons are found, listed and loaded.
 @Suite struct LessonShelfTests {
   private func header(_ id: String, chapter: Int = 1) -> String {
     "---\nid: \(id)\ntitle: On \(id)\nchapter: \(chapter)\nminutes: 5\n---\n\n## never · Read here\n"
   }
+
   private func places(
     _ folder: TemporaryFolder, _ environment: [String: String] = [:], executable: String? = nil,
     named: String? = nil
@@ -36,7 +39,7 @@ final class TemporaryFolder {
       folder: named, environment: environment, workingFolder: "\(folder.path)/here", executable: executable)
   }
 
-  @Test func theOrderIsThatOfFoldersAndNumbers() throws {
+  @Test func `lessons are sorted by folder and numeric prefix`() throws {
     let folder = try TemporaryFolder()
     for name in ["10-ten/1-a", "2-two/10-c", "2-two/9-b", "02-early", "intro/x", "2-two/deep/y"] {
       let id = String(name.map { $0 == "/" ? "-" : $0 }.drop { !$0.isLetter })
@@ -56,34 +59,36 @@ final class TemporaryFolder {
     #expect(shelf.entries.allSatisfy { $0.chapterTitle != nil && $0.problem == nil })
   }
 
-  @Test func theFirstPlaceThatHoldsALessonWins() throws {
+  @Test func `the first search location that has lessons wins`() throws {
     let folder = try TemporaryFolder()
-    let bin = "\(folder.path)/project/.build/debug/netsplit"
+    let executable = "\(folder.path)/project/.build/debug/netsplit"
     let environment = ["NETSPLIT_LESSONS": "\(folder.path)/env", "XDG_DATA_HOME": "\(folder.path)/data"]
-    func found(named: String? = nil) -> [String] {
+
+    func lessonIDs(named: String? = nil) -> [String] {
       LessonShelf(
-        places(folder, environment, executable: bin, named: named), systems: .netsplit,
+        places(folder, environment, executable: executable, named: named), systems: .netsplit,
         panels: PanelInfo.lessonNames
-      ).entries
-        .compactMap { $0.header?.id }
+      )
+      .entries
+      .compactMap { $0.header?.id }
     }
-    #expect(found() == [])
+    #expect(lessonIDs() == [])
     try folder.write("data/netsplit/lessons/own.lesson.md", header("own"))
-    #expect(found() == ["own"])
+    #expect(lessonIDs() == ["own"])
     try folder.write("project/.build/share/netsplit/lessons/a.lesson.md", header("installed"))
-    #expect(found() == ["installed", "own"])
+    #expect(lessonIDs() == ["installed", "own"])
     try folder.write("project/lessons/a.lesson.md", header("project"))
-    #expect(found() == ["project", "own"])
+    #expect(lessonIDs() == ["project", "own"])
     try folder.write("here/lessons/a.lesson.md", header("here"))
-    #expect(found() == ["here", "own"])
+    #expect(lessonIDs() == ["here", "own"])
     try folder.write("env/a.lesson.md", header("env"))
-    #expect(found() == ["env", "own"])
+    #expect(lessonIDs() == ["env", "own"])
     try folder.write("named/a.lesson.md", header("named"))
-    #expect(found(named: "\(folder.path)/named") == ["named", "own"])
-    #expect(found(named: "\(folder.path)/nowhere") == ["own"])
+    #expect(lessonIDs(named: "\(folder.path)/named") == ["named", "own"])
+    #expect(lessonIDs(named: "\(folder.path)/nowhere") == ["own"])
   }
 
-  @Test func aFileThatCannotBeReadIsListedWithItsFirstProblem() throws {
+  @Test func `an invalid file is listed with its first error`() throws {
     let folder = try TemporaryFolder()
     let texts = [
       "", "---\nid: a", "---\nid: a\n---\n", "---\n: : :\n---\n", "\u{1B}[2J", "---\nid: \u{7}\n---\n",
@@ -102,17 +107,17 @@ final class TemporaryFolder {
     }
   }
 
-  @Test func ofTwoLessonsWithOneIdTheFirstCountsAndTheSecondIsReported() throws {
+  @Test func `when two lessons share an id, the first wins and the second is reported`() throws {
     let folder = try TemporaryFolder()
-    let data = ["XDG_DATA_HOME": "\(folder.path)/data"]
+    let environment = ["XDG_DATA_HOME": "\(folder.path)/data"]
     let first = try folder.write("here/lessons/1.lesson.md", header("same"))
     let second = try folder.write("data/netsplit/lessons/1.lesson.md", header("same"))
-    let shelf = LessonShelf(places(folder, data), systems: .netsplit, panels: PanelInfo.lessonNames)
+    let shelf = LessonShelf(places(folder, environment), systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(shelf.entries.map(\.path) == [first])
     #expect(shelf.problems == ["\(second):1:1: the lesson \"same\" already exists in \(first)"])
   }
 
-  @Test func onlyTheFrontMatterIsReadForTheList() throws {
+  @Test func `listing reads only the front matter`() throws {
     let folder = try TemporaryFolder()
     try folder.write(
       "here/lessons/1.lesson.md", header("long", chapter: 5) + String(repeating: "### `\n", count: 100_000))
@@ -121,7 +126,7 @@ final class TemporaryFolder {
     #expect(entry.header?.id == "long" && entry.chapterTitle == "Consensus" && entry.problem == nil)
   }
 
-  @Test func foldersThatLeadInACircleEnd() throws {
+  @Test func `a symbolic link cycle doesn't cause an endless search`() throws {
     let folder = try TemporaryFolder()
     try folder.write("here/lessons/a/1.lesson.md", header("one"))
     try FileManager.default.createSymbolicLink(
@@ -132,7 +137,7 @@ final class TemporaryFolder {
       } == ["one"])
   }
 
-  @Test func aLessonIsReadWholeWhenItIsAskedFor() throws {
+  @Test func `a lesson is fully parsed when it's requested`() throws {
     let folder = try TemporaryFolder()
     try folder.write("here/lessons/1.lesson.md", try lessonText("05-consensus/25-split-brain"))
     try folder.write("here/lessons/2.lesson.md", header("broken"))
@@ -153,7 +158,7 @@ final class TemporaryFolder {
     }
   }
 
-  @Test(.long) func whereNoFolderHasLessonsThoseOfTheProgramAreThere() throws {
+  @Test(.long) func `the built-in lessons are used when no folder has any`() throws {
     let folder = try TemporaryFolder()
     var places = places(folder, ["XDG_DATA_HOME": "\(folder.path)/data"])
     places.hasBuiltIn = true
@@ -170,8 +175,7 @@ final class TemporaryFolder {
         && shelf.entries.map(\.isOwn) == allLessonPaths.map { _ in false } + [true])
     for (path, entry) in zip(allLessonPaths, shelf.entries) {
       let id = try #require(entry.header?.id)
-      let lesson = try #require(
-        LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+      let lesson = try #require(parseLesson(try lessonText(path)).lesson)
       if entry.translation == nil { #expect(try shelf.lesson(id) == lesson) }
       #expect(try LessonFile.read(entry.path, systems: .netsplit, panels: PanelInfo.lessonNames) == lesson)
     }
@@ -193,17 +197,19 @@ final class TemporaryFolder {
     }
   }
 
-  @Test func lessonsAreListedAndReadInTheLanguageThatIsWanted() throws {
+  @Test func `lessons are listed and loaded in the preferred language`() throws {
     let folder = try TemporaryFolder()
     let text = try lessonText("05-consensus/25-split-brain")
     try folder.write("here/lessons/1.lesson.md", text)
     try folder.write("here/lessons/2.lesson.md", header("other"))
-    func front(_ lang: String, _ title: String) -> String {
+
+    func frontMatter(_ lang: String, _ title: String) -> String {
       "---\nid: split-brain\nlang: \(lang)\ntitle: \(title)\n---\n"
     }
-    try folder.write("here/lessons/1.de.md", front("de", "Zwei") + "\n## hook · Haken\n")
-    try folder.write("here/lessons/1.fr.md", front("de", "Deux"))
-    try folder.write("here/lessons/3.de.md", front("de", "Keine"))
+    try folder.write("here/lessons/1.de.md", frontMatter("de", "Zwei") + "\n## hook · Haken\n")
+    try folder.write("here/lessons/1.fr.md", frontMatter("de", "Deux"))
+    try folder.write("here/lessons/3.de.md", frontMatter("de", "Keine"))
+
     func shelf(_ lang: String) -> LessonShelf {
       LessonShelf(
         places(folder), systems: .netsplit, panels: PanelInfo.lessonNames, languages: Languages(lang))
@@ -213,10 +219,9 @@ final class TemporaryFolder {
     #expect(german.entries.map { $0.translations.map(\.lang) } == [["de", "fr"], []])
     #expect(try german.lesson("split-brain").steps[0].title == "Haken")
     #expect(german.problems == [])
-    let title = try #require(LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
-      .header.title
+    let title = try #require(parseLesson(text).lesson).header.title
     #expect(shelf("en").entries.map(\.header?.title) == [title, "On other"])
-    // One that is wrong is listed by the original, and refused when it is opened.
+    // An invalid translation is listed under the original's title, and fails when it's opened.
     let french = shelf("fr")
     let path = "\(folder.path)/here/lessons/1.fr.md"
     #expect(french.entries.map(\.header?.title) == [title, "On other"])

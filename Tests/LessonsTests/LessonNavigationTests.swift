@@ -1,28 +1,29 @@
-import Views
 import Engine
 import Sampling
 import Sessions
-import Systems
 import Testing
 import Wording
 
 @testable import Lessons
 
-/// What a page speaks of stays there, however somebody leafs.
+/// Checks that each page shows the run it discusses, no matter how the learner navigates to it.
 @Suite struct PlayedRunsTests {
+  /// A simulated learner who pages through a lesson.
   private struct Learner {
     var run: LessonRun
     var session: Session
+
     init(_ path: String) throws {
-      let lesson = try #require(
-        LessonText.parse(try lessonText(path), systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
+      let lesson = try #require(parseLesson(try lessonText(path)).lesson)
       run = LessonRun(lesson)
       session = LessonRun.session(for: lesson)
       run.open(step: nil, in: &session)
     }
-    /// Goes on, everything right, until the page is in that step and `isThere` holds.
-    mutating func proceed(to step: String, where isThere: (LessonRun) -> Bool = { _ in true }) throws {
-      for _ in 0..<100 where !(run.step.id == step && isThere(run)) {
+
+    /// Advances, answering every question correctly, until it reaches a page of the step that satisfies
+    /// `isTarget`.
+    mutating func proceed(to step: String, where isTarget: (LessonRun) -> Bool = { _ in true }) throws {
+      for _ in 0..<100 where !(run.step.id == step && isTarget(run)) {
         if case .question(let question, _) = run.page.task, run.isQuestionOpen {
           run.pick((question.options.firstIndex(where: \.isRight) ?? 0) + 1)
           run.rate(3)
@@ -30,12 +31,12 @@ import Wording
         }
         _ = run.next(in: &session)
       }
-      try #require(run.step.id == step && isThere(run))
+      try #require(run.step.id == step && isTarget(run))
     }
     var shown: String { "\(session.name) at \(session.now.microseconds / 1000)" }
   }
 
-  @Test func `leafing back from a goal and on again leaves the run that it asks about`() throws {
+  @Test func `paging back from a goal and forward again keeps the same run on screen`() throws {
     var learner = try Learner("02-time-and-ordering/10-happens-before")
     try learner.proceed(to: "label")
     #expect(learner.shown == "talk at 7300")
@@ -43,12 +44,12 @@ import Wording
       learner.run.previous(in: &learner.session)
       #expect(learner.shown == "talk at 7300", "on page \(learner.run.pageIndex + 1) of its step")
     }
-    #expect(learner.run.stage == .done, "its own page has played it")
+    #expect(learner.run.stage == .done, "the run's page should already be done")
     try learner.proceed(to: "label")
     #expect(learner.shown == "talk at 7300")
   }
 
-  @Test func `a page behind the learner's own run shows that one again, and its goal stays reached`() throws {
+  @Test func `returning to a goal restores the learner's run, and the goal stays reached`() throws {
     var learner = try Learner("05-consensus/25-split-brain")
     try learner.proceed(to: "break")
     for line in ["partition n1 west | n2 n3 east", "op west write cart book", "op east write cart lamp"] {
@@ -59,19 +60,20 @@ import Wording
     learner.session.advance(by: .seconds(1))
     learner.run.refresh(&learner.session)
     try #require(learner.run.stage == .done)
-    let own = learner.session.run
+    let learnerRun = learner.session.run
     try learner.proceed(to: "rule")
     learner.run.previous(in: &learner.session)
-    #expect(learner.run.step.id == "break", "the step that was passed over is not met on the way back")
+    #expect(learner.run.step.id == "break", "going back should skip the step that the branch skipped")
     while learner.run.goal == nil { learner.run.previous(in: &learner.session) }
-    #expect(learner.run.stage == .done && learner.session.run.commands == own.commands)
+    #expect(learner.run.stage == .done && learner.session.run.commands == learnerRun.commands)
     while learner.run.step.id != "see" || learner.run.runEnd == nil {
       learner.run.previous(in: &learner.session)
     }
-    #expect(learner.shown == "alone at 12000" && learner.session.run.commands.isEmpty, "the lesson's run")
+    #expect(
+      learner.shown == "alone at 12000" && learner.session.run.commands.isEmpty, "expected the scripted run")
   }
 
-  @Test func `looking back in a run does not change what the next page says of it`() throws {
+  @Test func `rewinding a run doesn't affect the next page`() throws {
     var learner = try Learner("01-networks-and-messages/01-what-is-a-distributed-system")
     try learner.proceed(to: "see") { $0.stage == .done && $0.runEnd != nil }
     learner.session.seek(to: .zero)
@@ -79,7 +81,7 @@ import Wording
     #expect(learner.shown == "first at 3000")
   }
 
-  @Test func `what was begun and left is there again, and 0 begins it anew`() throws {
+  @Test func `an unfinished run survives leaving the page, and restarting clears it`() throws {
     var learner = try Learner("02-time-and-ordering/08-clock-skew")
     try learner.proceed(to: "act")
     try learner.session.submit(try learner.session.text.parse("clock B +1s"))
@@ -93,21 +95,21 @@ import Wording
 
   @Test(
     .long, arguments: ["04-replication-and-consistency/20-linearizability", "06-scaling/33-load-balancing"])
-  func `who opens a lesson in the middle sees the run that its page speaks of`(_ path: String) throws {
-    var walking = try Learner(path)
-    for step in walking.run.lesson.steps.map(\.id) {
-      try walking.proceed(to: step)
-      // Runs of the learner's own are not there for somebody else.
-      guard walking.session.bookmark(named: walking.session.name) != nil else { continue }
-      var opening = try Learner(path)
-      opening.run.open(step: step, in: &opening.session)
-      #expect(opening.shown == walking.shown, "in step \(step)")
+  func `opening a lesson partway through shows the same run as paging there`(_ path: String) throws {
+    var sequentialLearner = try Learner(path)
+    for step in sequentialLearner.run.lesson.steps.map(\.id) {
+      try sequentialLearner.proceed(to: step)
+      // Someone who jumps to this step doesn't have the runs that a learner would have played.
+      guard sequentialLearner.session.bookmark(named: sequentialLearner.session.name) != nil else { continue }
+      var jumpingLearner = try Learner(path)
+      jumpingLearner.run.open(step: step, in: &jumpingLearner.session)
+      #expect(jumpingLearner.shown == sequentialLearner.shown, "in step \(step)")
     }
   }
 
-  @Test func `a page that only looks has an end, and one to act on has none`() throws {
+  @Test func `playback has an end on read-only pages but not on interactive ones`() throws {
     var learner = try Learner("05-consensus/25-split-brain")
-    #expect(learner.run.playEnd == .zero, "no run before the first question")
+    #expect(learner.run.playEnd == .zero, "nothing should play before the first question")
     try learner.proceed(to: "see") { $0.isQuestionOpen }
     #expect(learner.run.playEnd == learner.session.now)
     try learner.proceed(to: "break")

@@ -1,4 +1,4 @@
-/// The goals and conditions of the course as it is planned: what the language must be able to say.
+/// Realistic conditions from the course's design, all of which the parser has to accept.
 let plannedConditions = #"""
   did(crash) and did(node_view) and did(step_back) and count(ops where kind == read and status == ok) >= \#
   2 and ever(count(messages) >= 2)
