@@ -7,7 +7,7 @@ import Testing
 @testable import App
 @testable import Views
 
-/// What a question and a prompt still want is said where it is looked for.
+/// The footer and the prompt show what input they're waiting for.
 @Suite struct AnswerKeysTests {
   private static func footer(_ play: Play) -> [String] {
     play.footer.map { "\($0.key) \($0.label)" }
@@ -16,14 +16,14 @@ import Testing
   @Test func `the footer offers to submit once an option is picked`() throws {
     let pages = try KeysOnPagesTests.pages("01-networks-and-messages/01-what-is-a-distributed-system")
     var play = try #require(pages.first { $0.lesson?.isQuestionOpen == true })
-    let count = try #require(play.optionCount)
-    func hasCommit() -> Bool { Self.footer(play).contains { $0.hasPrefix("enter") } }
-    #expect(Self.footer(play).contains("1-\(count) answer") && !hasCommit())
+    let optionCount = try #require(play.optionCount)
+    func offersSubmit() -> Bool { Self.footer(play).contains { $0.hasPrefix("enter") } }
+    #expect(Self.footer(play).contains("1-\(optionCount) answer") && !offersSubmit())
     _ = play.update(.enter)
     #expect(play.status == "Pick an option first: press its number.")
-    // Also where another panel has the keys, and numbers are nodes.
+    // The same holds when another panel has the focus, where digits select nodes.
     play.workspace.focus = .diagram
-    #expect(!hasCommit())
+    #expect(!offersSubmit())
     play.workspace.focus = .lesson
     _ = play.update(.character("1"))
     #expect(play.lesson?.isQuestionOpen == true && play.lesson?.sure == nil)
@@ -32,7 +32,7 @@ import Testing
     #expect(play.lesson?.isQuestionOpen == false && Self.footer(play).contains("enter play"))
   }
 
-  @Test func `J opens the prompt behind the node's name, and Tab fills in what may follow`() throws {
+  @Test func `J opens the prompt with the node's name filled in, and Tab completes the arguments`() throws {
     var play = try Play.free("heartbeat-failover")
     _ = play.update(.character("2"))
     _ = play.update(.character("J"))
@@ -47,5 +47,6 @@ import Testing
     for key in "50ppm".unicodeScalars.map(Key.character) + [.enter] { _ = play.update(key) }
     #expect(play.overlay == nil && play.world.nodes[1].driftPPM == 50, "\(play.status)")
   }
+
   private struct NoPrompt: Error {}
 }

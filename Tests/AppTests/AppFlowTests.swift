@@ -10,9 +10,9 @@ import Testing
 @testable import App
 @testable import Views
 
-/// The whole program without a terminal: thousands of keys chosen by a seed.
+/// Drives the whole app without a terminal, including with thousands of seeded random keys.
 @Suite struct AppFlowTests {
-  /// A home that is gone with the test.
+  /// A temporary home directory that's deleted when the test ends.
   final class Home {
     let folder = NSTemporaryDirectory() + "netsplit-app-\(UUID().uuidString)"
     deinit { try? FileManager.default.removeItem(atPath: folder) }
@@ -20,7 +20,9 @@ import Testing
     func app(systems: Catalog? = nil) -> App {
       App(files: files, shelf: systems.map(Self.shelf) ?? Self.course, theme: Theme())
     }
+
     private static let course = shelf(.netsplit)
+
     private static func shelf(_ systems: Catalog) -> LessonShelf {
       let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .deletingLastPathComponent().path
@@ -28,21 +30,19 @@ import Testing
         LessonPlaces(folder: root + "/lessons", environment: [:], workingFolder: root), systems: systems,
         panels: PanelInfo.lessonNames)
     }
+
     var files: PersonalFiles { PersonalFiles(environment: ["HOME": folder, "XDG_STATE_HOME": folder]) }
   }
 
-  /// Lines as they are typed; those that end in a blank are left open for what comes next.
+  /// Commands to type at the prompt, including some invalid ones.
   private static let lines = [
     "crash n1", "op user read greeting", "op west write cart book", "seek 2s", "seek -1s", "seek end",
-    "node-view n2",
-    "node-view off", "bookmark a", "replay a as b with set rule majority", "compare a b", "compare off",
-    "chaos 1",
+    "node-view n2", "node-view off", "bookmark a", "replay a as b with set rule majority", "compare a b",
+    "compare off", "chaos 1",
     "chaos seed 3", "é\u{301}x", "set rule majority", "set theme light", "set glyphs ascii", "set motion off",
     "set speed 1/4", "set mouse off", "set mouse on", "set lang de", "filter node n2 kind receive",
     "filter off", "find vote", "find next", "why", "why g1", "copy", "view space-time", "view charts",
-    "view runs",
-    "set stamps vector", "focus runs",
-    "view cluster",
+    "view runs", "set stamps vector", "focus runs", "view cluster",
     "partition n1 | n2", "heal", "cut n1>n2", "clog n1>n2 for 1s", "link n1-n2 200ms loss 5%", "hold",
     "drop", "duplicate", "release", "corrupt", "slow n1 10", "clock n2 +400ms drift 50ppm", "freeze n1",
     "restart n1", "undo", "redo", "reset step", "select n1>n2", "zoom", "help", "lessons", "crash n9",
@@ -50,10 +50,10 @@ import Testing
   ]
   private static let sizes = [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60), Size(300, 100)]
 
-  /// Keys as a restless person presses them: mostly those that do something, words in the prompt, the mouse,
-  /// and a window that is pulled to any size.
+  /// Generates at least `count` random inputs: mostly bound keys, mixed with typed commands, pastes, mouse
+  /// events and resizes to arbitrary sizes.
   static func keys(_ count: Int, _ random: inout Splitmix) -> [Key] {
-    let table = CommandTable.rows.flatMap(\.keys).filter { $0 != .control("c") && $0 != .control("z") }
+    let boundKeys = CommandTable.rows.flatMap(\.keys).filter { $0 != .control("c") && $0 != .control("z") }
     var keys: [Key] = []
     var size = Size(80, 24)
     while keys.count < count {
@@ -70,20 +70,20 @@ import Testing
       case 4...8:
         let point = Point(random.next(size.width + 2), random.next(size.height + 2))
         keys.append(.mouse(Mouse(Mouse.Action.allCases[random.next(5)], point)))
-      case 9...16: keys.append(.character(Unicode.Scalar(UInt8(49 + random.next(9)))))
+      case 9...16: keys.append(.character(Unicode.Scalar(UInt8(ascii: "1") + UInt8(random.next(9)))))
       case 17: keys.append(.paste(":\(lines[random.next(lines.count)])\n\(lines[random.next(lines.count)])"))
       case 18...21: keys.append(.enter)
-      default: keys.append(table[random.next(table.count)])
+      default: keys.append(boundKeys[random.next(boundKeys.count)])
       }
     }
     return keys
   }
 
-  /// A sweep presses two hundred thousand keys.
+  /// Each seed presses 2,000 keys, so a sweep presses 200,000.
   private static let seeds: [UInt64] = Array(1...(isSweep ? 100 : 5))
 
   @Test(.long, arguments: seeds)
-  func `two thousand keys trap nowhere, and what was recorded is what was seen`(
+  func `random keys never crash the app, and its recordings replay identically`(
     _ seed: UInt64
   ) throws {
     let home = Home()
@@ -91,8 +91,8 @@ import Testing
     var random = Splitmix(seed)
     var size = Size(80, 24)
     for (index, key) in Self.keys(2000, &random).enumerated() {
-      if case .resize(let now) = key {
-        size = now
+      if case .resize(let newSize) = key {
+        size = newSize
         app.resize(to: size)
       } else {
         _ = app.update(key)
@@ -120,7 +120,8 @@ import Testing
   private static func status(of app: App) -> String {
     app.play?.status ?? app.review?.status ?? app.menu.view.status
   }
-  /// Plays a recording again and shows it, as `netsplit replay` does.
+
+  /// Checks a recording's digests, then opens it as `netsplit replay` does and presses some keys.
   private static func playBack(_ entry: PersonalFiles.Entry) throws {
     let text = try String(contentsOfFile: entry.path, encoding: .utf8)
     let result = try RecordingText.read(text, systems: .netsplit)
@@ -138,7 +139,7 @@ import Testing
     }
   }
 
-  @Test func `the loop draws, obeys and ends on a terminal`() throws {
+  @Test func `the event loop draws, handles keys and exits`() throws {
     let home = Home()
     var app = home.app()
     var terminal = MemoryTerminal(
@@ -152,13 +153,13 @@ import Testing
     #expect(terminal.frames.last?.size == Size(100, 30))
   }
 
-  @Test func `all progress is forgotten only when that is said twice`() throws {
+  @Test func `resetting all progress requires confirmation`() throws {
     var play = try KeysOnPagesTests.pages("01-networks-and-messages/01-what-is-a-distributed-system")[0]
     #expect(play.run(line: "reset all").isEmpty && play.status.contains("to confirm"))
     #expect(play.run(line: "reset all") == [.resetProgress])
   }
 
-  @Test func `while nothing moves the loop waits without a limit`() throws {
+  @Test func `an idle event loop waits for input without a timeout`() throws {
     let home = Home()
     var app = home.app()
     // The first lesson starts playing by itself, so open the second.
@@ -167,35 +168,39 @@ import Testing
     #expect(terminal.limits.allSatisfy { $0 == nil || $0 == .zero })
   }
 
-  @Test func `a lesson that was done is taken afresh, one that was begun goes on`() throws {
+  @Test func `an unfinished lesson resumes, and a finished one starts over`() throws {
     let home = Home()
     var app = home.app()
     try app.open(lesson: "what-is-a-distributed-system", step: "predict")
     for key in [Key.character("1"), .right, .right, .right] { _ = app.update(key) }
     _ = app.update(.enter)
-    var again = home.app()
-    try again.open(lesson: "what-is-a-distributed-system")
-    guard let play = again.play else { return #expect(Bool(false), "no lesson is open") }
+    var relaunchedApp = home.app()
+    try relaunchedApp.open(lesson: "what-is-a-distributed-system")
+    let play = try #require(relaunchedApp.play)
     #expect(play.lesson?.step.id == "see" && play.lesson?.answer(to: "p1")?.sure == 3)
     for _ in 0..<20 {
-      for key in [Key.character("1"), .character("1"), .enter, .enter, .enter] where !Self.isFinished(again) {
-        _ = again.update(key)
+      for key in [Key.character("1"), .character("1"), .enter, .enter, .enter]
+      where !Self.isFinished(relaunchedApp) {
+        _ = relaunchedApp.update(key)
       }
     }
-    #expect(Self.isFinished(again))
-    try again.open(lesson: "what-is-a-distributed-system")
-    guard let fresh = again.play else { return #expect(Bool(false), "no lesson is open") }
-    #expect(fresh.lesson?.stepIndex == 0 && fresh.lesson?.answers == [])
+    #expect(Self.isFinished(relaunchedApp))
+    try relaunchedApp.open(lesson: "what-is-a-distributed-system")
+    let restartedPlay = try #require(relaunchedApp.play)
+    #expect(restartedPlay.lesson?.stepIndex == 0 && restartedPlay.lesson?.answers == [])
   }
+
   private static func isFinished(_ app: App) -> Bool {
     app.play?.lesson?.isFinished == true
   }
 }
 
-/// Numbers from a seed, for choosing keys.
+/// A seeded random number generator (SplitMix64), for choosing keys.
 struct Splitmix {
   private var state: UInt64
   init(_ seed: UInt64) { state = seed }
+
+  /// Returns a number in `0..<bound`.
   mutating func next(_ bound: Int) -> Int {
     state &+= 0x9E37_79B9_7F4A_7C15
     var mixed = state

@@ -7,18 +7,18 @@ import Wording
 @testable import App
 @testable import Views
 
-/// Where cards stand, and how large they are.
+/// The positions and sizes of the node cards in the cluster diagram.
 @Suite struct ArrangementTests {
-  @Test func `nine nodes and two clients use all of the height`() {
+  @Test func `nine nodes and two clients use the full height`() {
     for size in [Size(59, 11), Size(76, 11), Size(59, 17), Size(102, 25), Size(131, 37), Size(36, 7)] {
-      let room = Rect(x: 2, y: 1, width: size.width, height: size.height)
-      let cards = Arrangement(Members(shape: .ring, nodes: 9, near: [0, 4]), in: room).cards
+      let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
+      let cards = Arrangement(Members(shape: .ring, nodes: 9, near: [0, 4]), in: area).cards
       #expect(cards.count == 11, "\(size)")
-      #expect(cards.values.map(\.y).min() == room.y && cards.values.map(\.maxY).max() == room.maxY, "\(size)")
+      #expect(cards.values.map(\.y).min() == area.y && cards.values.map(\.maxY).max() == area.maxY, "\(size)")
     }
   }
 
-  @Test(arguments: 5...17) func `tiers stand one behind the other, however low the room is`(_ height: Int) {
+  @Test(arguments: 5...17) func `tiers are ordered from left to right at any height`(_ height: Int) {
     let names = ["users"] + (1...8).map { "web\($0)" } + ["db1", "db2"]
     let members = Members(shape: .tiers, Roster(nodes: names, clients: []))
     let cards = Arrangement(members, in: Rect(x: 2, y: 1, width: 76, height: height)).cards
@@ -28,13 +28,13 @@ import Wording
     #expect(web.max() ?? 99 < databases.min() ?? 0, "\(cards)")
   }
 
-  @Test func `regions have boxes in every shape, at every usual size`() {
+  @Test func `a region's box encloses its members in every shape and at every common size`() {
     let groups = [(name: "eu", members: [0, 1]), (name: "us", members: [2, 3, 4])]
     for shape in [Shape.ring, .row, .tree, .regions] {
       for size in [Size(76, 11), Size(59, 17), Size(102, 25), Size(131, 37)] {
-        let room = Rect(x: 2, y: 1, width: size.width, height: size.height)
+        let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
         let members = Members(shape: shape, nodes: 5, near: [0, 2], groups: groups)
-        let arrangement = Arrangement(members, in: room)
+        let arrangement = Arrangement(members, in: area)
         #expect(arrangement.regions.map(\.name) == ["eu", "us"], "\(shape) \(size)")
         for region in arrangement.regions {
           for member in region.members {
@@ -46,13 +46,13 @@ import Wording
     }
   }
 
-  @Test func `a room that is larger in both directions never has smaller cards`() {
+  @Test func `cards never shrink as the area grows`() {
     let sizes = [Size(76, 11), Size(76, 17), Size(102, 25), Size(131, 37), Size(180, 50)]
     for shape in [Shape.ring, .row, .tree] {
       for count in 2...5 {
         let cards = sizes.map { size in
-          let room = Rect(x: 2, y: 1, width: size.width, height: size.height)
-          return Arrangement(Members(shape: shape, nodes: count), in: room).cards[0] ?? room
+          let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
+          return Arrangement(Members(shape: shape, nodes: count), in: area).cards[0] ?? area
         }
         for (small, large) in zip(cards, cards.dropFirst()) {
           #expect(small.height <= large.height, "\(shape) of \(count): \(cards)")
@@ -61,24 +61,24 @@ import Wording
     }
   }
 
-  @Test func `no message crosses the card of somebody else`() {
-    let rooms = [Size(76, 8), Size(76, 10), Size(76, 11), Size(76, 16), Size(59, 17), Size(102, 25)]
+  @Test func `no message crosses another node's card`() {
+    let sizes = [Size(76, 8), Size(76, 10), Size(76, 11), Size(76, 16), Size(59, 17), Size(102, 25)]
     for (shape, count, near) in [(Shape.ring, 3, [1]), (.ring, 3, [0, 2]), (.ring, 3, []), (.tree, 3, [0])] {
-      for size in rooms {
-        let room = Rect(x: 2, y: 1, width: size.width, height: size.height)
-        let arrangement = Arrangement(Members(shape: shape, nodes: count, near: near), in: room)
-        let lines = Lines(arrangement, wall: nil, room: room)
-        let ends = arrangement.cards.keys.sorted()
-        for from in ends {
-          for to in ends where to > from {
+      for size in sizes {
+        let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
+        let arrangement = Arrangement(Members(shape: shape, nodes: count, near: near), in: area)
+        let lines = Lines(arrangement, wall: nil, room: area)
+        let endpoints = arrangement.cards.keys.sorted()
+        for from in endpoints {
+          for to in endpoints where to > from {
             guard let path = lines.path(Direction(NodeID(from), NodeID(to))) else { continue }
             let cells = (0...100).map { path.spot(at: Double($0) / 100).cell }
-            for other in ends where other != from && other != to {
+            for other in endpoints where other != from && other != to {
               guard let card = arrangement.cards[other], card.height > 1 else { continue }
-              let place = "\(shape) of \(count), clients at \(near), \(size)"
+              let label = "\(shape) of \(count), clients at \(near), \(size)"
               #expect(
                 !cells.contains(where: card.contains),
-                "\(place): \(from) to \(to) crosses \(other); \(arrangement.cards)")
+                "\(label): \(from) to \(to) crosses \(other); \(arrangement.cards)")
             }
           }
         }
@@ -86,25 +86,25 @@ import Wording
     }
   }
 
-  @Test func `a tree of four has cards in the middle size too`() {
-    let room = Rect(x: 2, y: 1, width: 59, height: 17)
-    #expect(Arrangement(Members(shape: .tree, nodes: 4), in: room).size != .chip)
+  @Test func `a tree of four nodes gets full cards at the medium size`() {
+    let area = Rect(x: 2, y: 1, width: 59, height: 17)
+    #expect(Arrangement(Members(shape: .tree, nodes: 4), in: area).size != .chip)
   }
 
-  @Test func `nodes keep their order from left to right when the room loses half of its height`() {
+  @Test func `nodes keep their left-to-right order when the height is halved`() {
     for count in [3, 5, 9] {
-      let high = Arrangement(
+      let tallLayout = Arrangement(
         Members(shape: .ring, nodes: count, near: [0, 1]), in: Rect(x: 2, y: 1, width: 131, height: 37))
-      let low = Arrangement(
+      let shortLayout = Arrangement(
         Members(shape: .ring, nodes: count, near: [0, 1]), in: Rect(x: 2, y: 1, width: 131, height: 18))
       func order(_ arrangement: Arrangement) -> [Int] {
         (0..<count).sorted { (arrangement.cards[$0]?.centre.x ?? 0) < (arrangement.cards[$1]?.centre.x ?? 0) }
       }
-      #expect(order(high) == order(low), "\(count)")
+      #expect(order(tallLayout) == order(shortLayout), "\(count)")
     }
   }
 
-  @Test func `a long name gives way to the role`() {
+  @Test func `a long name is truncated to leave room for the role`() {
     var scene = WallTests.scene(3, [])
     let names = ["frankfurt_primary", "singapore_archive", "amsterdam_replica"]
     scene.roster.nodes = names
@@ -122,7 +122,7 @@ import Wording
       DiagramTests.text(DiagramPane(scene, theme: Theme()), Size(106, 27)).contains("frankfurt_primary"))
   }
 
-  @Test func `the rows of the cards line up, with their names`() {
+  @Test func `a labeled field is on the same row of every card`() {
     var scene = WallTests.scene(3, [])
     let roles = ["primary", "replica", "replica"]
     for (index, role) in roles.enumerated() {
@@ -149,19 +149,20 @@ import Wording
     }
   }
 
-  @Test func `behind fog a card says what was heard last from it, and when`() {
+  @Test func `in a node's view, a peer's card shows the last message from it and its age`() {
     var scene = Scenes.failover
     scene.heard[NodeID(0)] = Heard("heartbeat#26", at: scene.now - .milliseconds(100))
     let text = DiagramTests.text(DiagramPane(scene, theme: Theme(), viewpoint: NodeID(1)))
     #expect(text.contains("0.1 s ago") && text.contains("heartbeat#26") && text.contains("?"))
   }
 
-  @Test func `a node that is down shows what its disk kept`() {
+  @Test func `a crashed node shows what survived on its disk`() {
     var scene = Scenes.election
     #expect(!Self.card(scene).contains("■■■"))
     scene.kept = [NodeID(0)]
     #expect(Self.card(scene).contains("■■■"))
   }
+
   static func card(_ scene: Scene) -> String {
     var canvas = Canvas(CardSize.large.node)
     NodeCard(node: scene.nodes[0], scene: scene, theme: Theme(), rows: CardRows(scene, []))
@@ -170,16 +171,17 @@ import Wording
   }
 
   @Test(.long)
-  func `the cluster of every lesson keeps its places, however many rows a page leaves it`() throws {
+  func `every lesson's cluster keeps its layout as the available height changes`() throws {
     let app = AppFlowTests.Home().app()
     for (id, _) in app.shelf.course {
       let scenario = try app.shelf.lesson(id).scenario
       let members = Members(scenario.system.make(scenario.setup))
-      let usual = Arrangement(members, in: Rect(x: 2, y: 2, width: 76, height: Arrangement.usualHeight))
-      for height in 6...11 where !usual.isCrowd {
-        let room = Rect(x: 2, y: 2, width: 76, height: height)
-        let isKept = Arrangement(members, in: room).hasPlaces(of: usual, in: room)
-        #expect(isKept, "\(id) in \(height) rows")
+      let defaultLayout = Arrangement(
+        members, in: Rect(x: 2, y: 2, width: 76, height: Arrangement.usualHeight))
+      for height in 6...11 where !defaultLayout.isCrowd {
+        let area = Rect(x: 2, y: 2, width: 76, height: height)
+        let keepsPositions = Arrangement(members, in: area).hasPlaces(of: defaultLayout, in: area)
+        #expect(keepsPositions, "\(id) in \(height) rows")
       }
     }
   }

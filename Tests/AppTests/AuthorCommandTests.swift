@@ -8,7 +8,7 @@ import Wording
 
 @testable import App
 
-/// What a lesson's author asks of a run: why a goal holds or not, and the run as text.
+/// Commands for lesson authors: explaining the state of a goal, and saving a run as a scenario.
 @Suite struct AuthorCommandTests {
   typealias Home = AppFlowTests.Home
 
@@ -16,33 +16,37 @@ import Wording
     "seek 4s", "partition n1 west | n2 n3 east", "seek 5s", "op west write cart \"book\"", "seek 6s",
     "op east write cart \"lamp\"", "seek 8s",
   ]
-  /// The learner's page on which the brain is split, after the cut and the writes.
+
+  /// Opens the split-brain exercise, partitions the network and writes on both sides.
   private func split() throws -> App {
     var app = Home().app()
     try app.open(lesson: "split-brain", step: "break")
     for line in Self.lines { type(line, &app) }
     return app
   }
-  /// The labels of that page's goal.
+
+  /// Returns the labels of the parts of the exercise's goal.
   private func goalLabels() throws -> [String] {
     let lesson = try TextScenes.lesson("05-consensus/25-split-brain")
     let goal = try #require(lesson.goal("g1"))
     return goal.parts.map(\.label)
   }
+
   private func type(_ line: String, _ app: inout App) {
     for scalar in ":\(line)".unicodeScalars { _ = app.update(Key(typed: scalar)) }
     _ = app.update(.enter)
   }
+
   private func play(_ app: App) throws -> Play {
     guard let play = app.play else { throw CancellationError() }
     return play
   }
 
-  @Test func `why of a goal lists its parts, and Enter goes to the event that changed one last`() throws {
+  @Test func `why lists a goal's parts, and Enter jumps to the most recent change`() throws {
     var app = try split()
     type("why g1", &app)
     guard case .choice(let choice) = try play(app).overlay else {
-      Issue.record("no list")
+      Issue.record("the list of parts didn't open")
       return
     }
     #expect(choice.title == "why g1: 2 of 3 hold now")
@@ -51,21 +55,21 @@ import Wording
     #expect(choice.rows[0].detail.hasPrefix("since 4."), "\(choice.rows[0].detail)")
     #expect(choice.rows[1].detail.hasPrefix("since 6."))
     #expect(choice.rows[2].detail == "not yet" && choice.selected == 1)
-    let count = try play(app).world.traceCount
+    let traceCount = try play(app).world.traceCount
     _ = app.update(.enter)
-    let there = try play(app)
-    #expect(there.overlay == nil && there.world.traceCount < count)
-    #expect(there.world.history.count { $0.isAcknowledged } == 2)
-    #expect(there.status.hasSuffix("y digs deeper, G returns."), "\(there.status)")
+    let afterJump = try play(app)
+    #expect(afterJump.overlay == nil && afterJump.world.traceCount < traceCount)
+    #expect(afterJump.world.history.count { $0.isAcknowledged } == 2)
+    #expect(afterJump.status.hasSuffix("y digs deeper, G returns."), "\(afterJump.status)")
   }
 
-  @Test func `one part is answered in a sentence, and Enter jumps there`() throws {
+  @Test func `why explains a single part in the status line, and Enter jumps to its change`() throws {
     var app = try split()
     type("why g1 1", &app)
-    let answer = try play(app).status
+    let status = try play(app).status
     let labels = try goalLabels()
-    #expect(answer.hasPrefix("\"\(labels[0])\" has held since 4."), "\(answer)")
-    #expect(answer.hasSuffix("Enter jumps there."))
+    #expect(status.hasPrefix("\"\(labels[0])\" has held since 4."), "\(status)")
+    #expect(status.hasSuffix("Enter jumps there."))
     _ = app.update(.enter)
     #expect(try play(app).world.now < Instant.zero + .seconds(5))
     type("why g1 9", &app)
@@ -74,20 +78,20 @@ import Wording
     #expect(try play(app).status == "No goal \"g7\"; did you mean \"g1\"? Goals: g1, g2.")
   }
 
-  @Test func `without a screen the parts are told in sentences`() throws {
+  @Test func `plain mode prints a goal's parts as text`() throws {
     let home = Home()
     let learner = try PlainLessonTests.learner(home, "split-brain", step: "break")
     for line in Self.lines { learner.type(line) }
-    let told = learner.type("why g1")
-    #expect(told.contains("why g1: 2 of 3 hold now:"), "\(told)")
+    let output = learner.type("why g1")
+    #expect(output.contains("why g1: 2 of 3 hold now:"), "\(output)")
     let labels = try goalLabels()
-    let text = told.joined(separator: " ").split(separator: " ").joined(separator: " ")
+    let text = output.joined(separator: " ").split(separator: " ").joined(separator: " ")
     #expect(text.contains("- holds: \(labels[0]); since 4."), "\(text)")
     #expect(text.contains("- does not hold: \(labels[2]); not yet"), "\(text)")
     #expect(learner.play?.overlay == nil)
   }
 
-  @Test func `the run is written into a new file and never over one`() throws {
+  @Test func `save-scenario creates a new file and never overwrites one`() throws {
     let folder = NSTemporaryDirectory() + "netsplit-\(UUID().uuidString)"
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }

@@ -8,9 +8,9 @@ import Testing
 @testable import App
 @testable import Views
 
-/// No key keeps the screen waiting, whatever it begins.
+/// The app stays responsive no matter how much work a key starts.
 @Suite(.timeLimit(.minutes(5))) struct BackgroundJobTests {
-  /// A terminal that lets time go on in a watched run once all of its keys were taken.
+  /// A terminal that unblocks the watched simulation once all of its keys have been read.
   private struct PatientTerminal: Terminal {
     var terminal: MemoryTerminal
     let watch: Watch
@@ -36,32 +36,34 @@ import Testing
   private func app() throws -> App {
     var app = home.app()
     let system = WatchedWorld.entry(try Catalog.netsplit.entry(named: "heartbeat-failover"), watch)
-    let card = system.schema.description
+    let description = system.schema.description
     app.open(
-      Scenario(system: system, seed: 1, roster: Roster(nodes: card.nodes, clients: card.clients)), named: "x")
+      Scenario(
+        system: system, seed: 1, roster: Roster(nodes: description.nodes, clients: description.clients)),
+      named: "x")
     _ = app.update(.character("."))
     return app
   }
 
-  @Test(arguments: [".", ">"]) func `Esc ends what a key has begun, and everything is as before`(
+  @Test(arguments: [".", ">"]) func `Esc cancels the work that a key started and leaves the run unchanged`(
     _ key: String
   ) throws {
     var app = try app()
-    let before = app.play?.world.digest
+    let originalDigest = app.play?.world.digest
     watch.shut()
     defer { watch.open() }
     var terminal = MemoryTerminal(
       Size(80, 24), input: [Key(key), nil, .character("2"), nil, .escape, nil, .character("?")])
     _ = EventLoop.run(&app, on: &terminal, longestWait: .zero)
-    #expect(app.play?.world.digest == before)
+    #expect(app.play?.world.digest == originalDigest)
     guard case .help? = app.play?.overlay else {
-      Issue.record("the key after Esc does nothing: \(app.play?.status ?? "")")
+      Issue.record("the key after Esc was ignored: \(app.play?.status ?? "")")
       return
     }
     #expect(app.jobs.queuedKeys.isEmpty)
   }
 
-  @Test func `a signal and Ctrl-C end the program while a key is worked on`() throws {
+  @Test func `a signal or Ctrl-C exits the program during a background job`() throws {
     for (key, signal) in [(Key.terminated(15), 15), (.control("c"), nil)] as [(Key, Int32?)] {
       var app = try app()
       watch.shut()
@@ -71,20 +73,20 @@ import Testing
     }
   }
 
-  @Test func `keys that are pressed meanwhile are done afterwards, in their order`() throws {
-    var wanted = try app()
+  @Test func `keys pressed during a background job are handled afterward, in order`() throws {
+    var referenceApp = try app()
     var app = try app()
     let keys: [Key] = [.character("."), .character("c"), .character("."), .character("2"), .character("f")]
-    for key in keys { _ = wanted.update(key) }
+    for key in keys { _ = referenceApp.update(key) }
     watch.shut()
     var terminal = PatientTerminal(
       terminal: MemoryTerminal(Size(80, 24), input: keys), watch: watch, keysLeft: keys.count + 2)
     _ = EventLoop.run(&app, on: &terminal, longestWait: .zero)
-    #expect(app.play?.world.digest == wanted.play?.world.digest)
-    #expect(app.play?.status == wanted.play?.status)
+    #expect(app.play?.world.digest == referenceApp.play?.world.digest)
+    #expect(app.play?.status == referenceApp.play?.status)
   }
 
-  @Test(.long) func `a long seek keeps the keys that are pressed meanwhile`() throws {
+  @Test(.long) func `a long seek queues the keys pressed while it runs`() throws {
     var app = try app()
     for key in [.character(":")] + "seek 1h".unicodeScalars.map(Key.character) + [.enter] {
       _ = app.update(key)
@@ -96,7 +98,7 @@ import Testing
     #expect(app.dequeueKey() == .character("c"))
   }
 
-  /// What is read of the run for one frame of each panel.
+  /// Runs the simulation until `time`, then counts the records that one frame reads, by panel name.
   private func reads(after time: Instant) throws -> [String: Int] {
     var app = try app()
     _ = app.updatePlay { play in
@@ -109,18 +111,20 @@ import Testing
       _ = app.updatePlay { $0.run(line: "view \(panel.rawValue)") }
       _ = app.updatePlay { $0.run(line: "focus \(panel.rawValue)") }
       while app.isWorking { app.work() }
-      let before = watch.reads
+      let readsBefore = watch.reads
       _ = app.frame(Size(120, 36))
-      reads[panel.rawValue] = watch.reads - before
+      reads[panel.rawValue] = watch.reads - readsBefore
     }
     return reads
   }
 
-  @Test(.long) func `a frame reads no more of a long run than of a short one`() throws {
-    let short = try reads(after: Instant.zero + .seconds(60))
-    let long = try reads(after: Instant.zero + .seconds(600))
-    for (panel, count) in long {
-      #expect(count <= 2 * max(500, short[panel] ?? 0), "\(panel): \(short[panel] ?? 0), then \(count)")
+  @Test(.long) func `the data read per frame doesn't grow with the length of the run`() throws {
+    let shortRunReads = try reads(after: Instant.zero + .seconds(60))
+    let longRunReads = try reads(after: Instant.zero + .seconds(600))
+    for (panel, count) in longRunReads {
+      #expect(
+        count <= 2 * max(500, shortRunReads[panel] ?? 0),
+        "\(panel): \(shortRunReads[panel] ?? 0), then \(count)")
     }
   }
 }

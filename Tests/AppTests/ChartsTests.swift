@@ -11,28 +11,29 @@ import Wording
 @testable import App
 @testable import Views
 
+/// The charts panel, which plots a run's metrics over time.
 @Suite struct ChartsTests {
-  /// Three nodes, parted for a second while both clients ask.
+  /// Three nodes that are partitioned for half a second, with clients reading and writing throughout.
   static func scene(_ size: Size) throws -> Play {
-    let card = try Catalog.netsplit.entry(named: "replicated-kv").schema.description
+    let description = try Catalog.netsplit.entry(named: "replicated-kv").schema.description
     let session = Session(
       Scenario(
         system: try Catalog.netsplit.entry(named: "replicated-kv"), seed: 1,
-        roster: Roster(nodes: card.nodes, clients: card.clients)))
+        roster: Roster(nodes: description.nodes, clients: description.clients)))
     var play = Play(session)
     play.size = size
-    let names = card.clients.map(\.name)
+    let names = description.clients.map(\.name)
     let client = try #require(names.first)
-    let other = try #require(names.last)
+    let otherClient = try #require(names.last)
     for line in [
-      "seek 300ms", "op \(client) write cart book", "seek 600ms", "op \(other) read cart", "seek 1s",
+      "seek 300ms", "op \(client) write cart book", "seek 600ms", "op \(otherClient) read cart", "seek 1s",
       "partition n1 \(client) | n2 n3", "op \(client) write cart pen", "seek 1500ms", "heal", "seek 2500ms",
-      "op \(other) read cart", "seek 3s", "view charts",
+      "op \(otherClient) read cart", "seek 3s", "view charts",
     ] { _ = play.run(line: line) }
     return play
   }
 
-  @Test func `charts look as reviewed`() throws {
+  @Test func `charts match their golden file`() throws {
     try Golden.look(at: "charts") { try Self.scene($0).drawn($1) }
   }
 
@@ -64,8 +65,8 @@ import Wording
     #expect(play.world.now < now && play[ChartsPanel.self].cursor == nil)
   }
 
-  /// A lesson whose only run is an hour of heartbeats, which its charts show.
-  private static func hour(_ rest: String = "until 3600s") throws -> (text: String, play: Play) {
+  /// A lesson that charts a single run: an hour of heartbeats, unless `script` says otherwise.
+  private static func hour(_ script: String = "until 3600s") throws -> (text: String, play: Play) {
     let text = """
       ---
       id: an-hour
@@ -88,20 +89,20 @@ import Wording
       panel: charts
       ```
       ```run hour
-      \(rest)
+      \(script)
       ```
 
       ## after · And then
       Nothing.
 
       """
-    let (parsed, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
-    let lesson = try #require(parsed, "\(problems.map(\.message))")
+    let (parsedLesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
+    let lesson = try #require(parsedLesson, "\(problems.map(\.message))")
     return (text, Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil))
   }
 
   @Test(.long, arguments: [Size(80, 24), Size(100, 30)])
-  func `charts reach the end of a run that Enter played at once`(_ size: Size) throws {
+  func `charts catch up after Enter skips to the end of a long run`(_ size: Size) throws {
     let home = AppFlowTests.Home()
     try FileManager.default.createDirectory(atPath: home.folder, withIntermediateDirectories: true)
     let path = home.folder + "/an-hour.lesson.md"
@@ -109,25 +110,25 @@ import Wording
     var app = home.app()
     try app.author(path)
     app.resize(to: size)
-    // The first Enter plays the run, the second one skips to its end.
+    // The first Enter plays the run, and the second skips to its end.
     for _ in 0..<2 { _ = app.update(.enter) }
     func play() throws -> Play { try #require(app.play) }
-    func end() throws -> Int64 {
+    func chartEnd() throws -> Int64 {
       let series = try play()[ChartsPanel.self].pane(in: play().context, Theme()).series
       return Int64(series.buckets.count) * series.width
     }
     let now = try play().world.now.microseconds
     #expect(try now == 3_600_000_000 && play().world.traceCount > 3 * ChartsPanel.eventsPerRefresh)
-    #expect(try app.isWorking && end() < now, "the rest is read while nothing moves")
+    #expect(try app.isWorking && chartEnd() < now, "the rest is processed in the background")
     while app.isWorking { app.work() }
-    #expect(try end() > now)
-    // An earlier moment is read anew.
+    #expect(try chartEnd() > now)
+    // Seeking backward rebuilds the series.
     _ = app.update(.character("g"))
     while app.isWorking { app.work() }
     #expect(try play().world.now == .zero && play()[ChartsPanel.self].series.buckets.count <= 1)
   }
 
-  @Test func `Enter goes on in the lesson until a time is chosen`() throws {
+  @Test func `Enter advances the lesson unless the cursor has selected a time`() throws {
     var play = try Self.hour("until 5s").play
     play.size = Size(100, 30)
     for line in ["view charts", "seek 2s"] { _ = play.run(line: line) }
@@ -149,7 +150,7 @@ import Wording
     #expect([108, 96, 7].map { Chart.ceiling($0, by: [10, 12, 15]) } == [120, 100, 10])
   }
 
-  /// Answers in time, work for nobody and a queue, as an overloaded server would keep them.
+  /// The custom series of an overloaded server: goodput, wasted work, rejections and queue length.
   static func own(seconds: Int) -> [OwnSeries] {
     func series(_ name: String, _ unit: SeriesSchema.Unit, _ chart: String, _ value: (Int) -> Int)
       -> OwnSeries
@@ -159,12 +160,19 @@ import Wording
         values: (0..<seconds).map(value))
     }
     return [
-      series("goodput", .perSecond, "Work") { $0 < 10 ? 80 - $0 % 3 : $0 < 13 ? 0 : max(0, 4 - $0 / 5) },
+      series("goodput", .perSecond, "Work") { second in
+        switch second {
+        case ..<10: 80 - second % 3
+        case ..<13: 0
+        default: max(0, 4 - second / 5)
+        }
+      },
       series("wasted", .perSecond, "Work") { $0 < 13 ? 0 : 96 },
       series("turned away", .perSecond, "Work") { $0 < 20 ? 0 : 12 },
       series("waiting", .count, "Queue") { $0 < 10 ? 2 : ($0 - 9) * 40 },
     ]
   }
+
   private static func stacks(_ rect: Rect, _ theme: Theme, cursor: Instant? = nil) throws -> Canvas {
     var play = try Play.free("ping-stream")
     _ = play.run(line: "seek 30s")
@@ -177,14 +185,13 @@ import Wording
     return canvas
   }
 
-  @Test func `quantities of one title are stacked, and come first`() throws {
+  @Test func `series that share a chart title are stacked and drawn first`() throws {
     try Golden.look(at: "stacks", sizes: [Size(80, 13), Size(134, 24)]) {
       try Self.stacks(Rect($0), $1, cursor: Instant(microseconds: 12_000_000))
     }
   }
 
-  @Test func `a stack has a row for every part that is more than nothing, and the legend its numbers`() throws
-  {
+  @Test func `a stack gives every nonzero layer a row, and the legend shows the values`() throws {
     let play = try Play.free("ping-stream")
     var series = RunSeries()
     series.follow(play.world, generation: 0)

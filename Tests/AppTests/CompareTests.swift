@@ -9,8 +9,9 @@ import Testing
 @testable import App
 @testable import Views
 
+/// Comparing two runs side by side.
 @Suite struct CompareTests {
-  /// A partition under the rule alone, a write on both sides, and the same faults under the rule majority.
+  /// Compares two runs of a partition with writes on both sides, under the rules `alone` and `majority`.
   static func scene(_ size: Size) throws -> Play {
     var play = try Play.free("heartbeat-failover", size)
     for line in [
@@ -21,25 +22,26 @@ import Testing
     return play
   }
 
-  @Test(.long) func `two runs look as reviewed`() throws {
+  @Test(.long) func `the comparison matches its golden file`() throws {
     try Golden.look(at: "compare") { try Self.scene($0).drawn($1) }
   }
 
-  @Test func `alone has two leaders and majority one, without colour too`() throws {
+  @Test func `the difference in leaders is visible without color`() throws {
     let text = Golden.text(try Self.scene(Size(100, 30)).drawn(Theme(.mono, glyphs: .ascii)))
     #expect(text.contains("! leaders  2 | 1"), "\(text)")
     #expect(text.contains("majority with set rule majority"))
     #expect(text.contains("Identical until"))
   }
 
-  @Test func `one playhead moves both, and only looking is possible meanwhile`() throws {
+  @Test func `one playhead moves both runs, and neither can be changed`() throws {
     var play = try Self.scene(Size(100, 30))
-    let before = play.session.branches.commands
-    let parting = try #require(play.comparing?.runs.first?.instant)
-    for (line, micro) in [("seek start", Int64(0)), ("seek 3s", 3_000_000), ("seek +1s", 4_000_000)] {
+    let originalCommands = play.session.branches.commands
+    let divergence = try #require(play.comparing?.runs.first?.instant)
+    for (line, microseconds) in [("seek start", Int64(0)), ("seek 3s", 3_000_000), ("seek +1s", 4_000_000)] {
       _ = play.run(line: line)
       let runs = try #require(play.comparing?.runs)
-      #expect([runs.now, runs.left.now, runs.right.now].allSatisfy { $0.microseconds == micro }, "\(line)")
+      #expect(
+        [runs.now, runs.left.now, runs.right.now].allSatisfy { $0.microseconds == microseconds }, "\(line)")
     }
     _ = play.run(line: "seek start")
     var stops: Set<Instant> = []
@@ -47,19 +49,21 @@ import Testing
       _ = play.update(.character("]"))
       stops.insert(play.comparing?.runs.now ?? .zero)
     }
-    #expect(stops.contains(parting))
+    #expect(stops.contains(divergence))
     for key in ["c", "p", "P", "z", "0", "b", "R", "V", "t", "i"] {
       _ = play.update(try #require(Key(key)))
       #expect(play.status.contains("comparing: press Esc first"), "\(key): \(play.status)")
       #expect(play.overlay == nil && play.painting == nil)
     }
     _ = play.run(line: "crash n1")
-    #expect(play.status.contains("comparing: press Esc first") && play.session.branches.commands == before)
+    #expect(
+      play.status.contains("comparing: press Esc first") && play.session.branches.commands == originalCommands
+    )
     _ = play.update(.escape)
     #expect(play.comparing == nil && play.status == "Back in the run majority.")
   }
 
-  @Test func `playing stops where the two part`() throws {
+  @Test func `playback pauses where the runs diverge`() throws {
     var play = try Self.scene(Size(100, 30))
     _ = play.run(line: "seek start")
     _ = play.run(line: "speed 1")
@@ -68,7 +72,7 @@ import Testing
     #expect(play.comparing?.runs.now == play.comparing?.runs.first?.instant && !play.isPlaying)
   }
 
-  @Test func `a run that is not known is refused, and names are completed`() throws {
+  @Test func `an unknown run is rejected, and run names are completed`() throws {
     var play = try Self.scene(Size(100, 30))
     _ = play.run(line: "compare off")
     _ = play.run(line: "compare alone majorty")
@@ -79,11 +83,11 @@ import Testing
     #expect(try ViewCommand.parse("compare off") == .compareOff)
   }
 
-  @Test(.long) func `nothing is drawn outside of its rect`() throws {
+  @Test(.long) func `the pane never draws outside its rectangle`() throws {
     let play = try Self.scene(Size(100, 30))
     let pane = try #require(play.comparePane(Theme()))
-    let narrow = [0, 1, 2, 3, 5, 8, 13, 20, 31, 40]
-    let sizes = narrow.flatMap { width in (0...12).map { Size(width, $0) } } + [Size(80, 9), Size(79, 33)]
+    let widths = [0, 1, 2, 3, 5, 8, 13, 20, 31, 40]
+    let sizes = widths.flatMap { width in (0...12).map { Size(width, $0) } } + [Size(80, 9), Size(79, 33)]
     for size in sizes {
       var canvas = Canvas(Size(84, 38))
       let rect = Rect(x: 2, y: 2, width: size.width, height: size.height)
@@ -96,7 +100,7 @@ import Testing
     }
   }
 
-  @Test func `where there is room for one run Tab shows the other`() throws {
+  @Test func `when only one run fits, Tab switches to the other`() throws {
     var play = try Self.scene(Size(70, 24))
     #expect(Golden.text(play.drawn()).contains("─ alone "))
     _ = play.update(.tab)
@@ -104,32 +108,33 @@ import Testing
   }
 }
 
+/// The `motion` setting, which turns off animation.
 @Suite struct MotionTests {
-  @Test func `without motion a message is at one of three places and draws no tail`() {
-    let places = (0...100).map { Double($0) / 100 }
-    let shares = places.map { Motion.stepped.share(at: $0) }
-    #expect(Set(shares) == [0.02, 0.5, 0.98] && shares == shares.sorted())
+  @Test func `with motion off, a message has three positions and no tail`() {
+    let progressValues = (0...100).map { Double($0) / 100 }
+    let positions = progressValues.map { Motion.stepped.share(at: $0) }
+    #expect(Set(positions) == [0.02, 0.5, 0.98] && positions == positions.sorted())
     #expect(!Motion.stepped.hasTail && Motion.smooth.hasTail)
-    #expect(Set(places.map { Motion.smooth.share(at: $0) }).count > 90)
+    #expect(Set(progressValues.map { Motion.smooth.share(at: $0) }).count > 90)
   }
 
-  @Test func `the setting reaches the theme of every pane`() throws {
+  @Test func `the motion setting is applied to the theme`() throws {
     var settings = Settings()
     #expect(Theme().applying(settings).motion == .smooth)
     settings.apply(.motion(false))
     #expect(Theme().applying(settings).motion == .stepped)
   }
 
-  /// `message.progress` is how far it has come; only Motion may draw by it.
-  @Test func `no other file of the screen moves anything`() throws {
+  /// Code that animates by a message's progress has to go through `Motion`, or it would ignore the setting.
+  @Test func `only Motion animates messages`() throws {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()
     var readers: Set<String> = []
-    for folder in ["Sources/App", "Sources/Drawing", "Sources/Curses", "Sources/TUI"] {
+    for folder in ["Sources/App", "Sources/Views", "Sources/Curses", "Sources/TUI"] {
       let files = try #require(
         FileManager.default.enumerator(at: root.appending(path: folder), includingPropertiesForKeys: nil))
       for case let file as URL in files where file.pathExtension == "swift" {
-        // Who asks the motion where it draws a message moves nothing by itself.
+        // Passing the progress straight to `Motion` is fine.
         let text = try String(contentsOf: file, encoding: .utf8)
           .replacingOccurrences(of: "motion.share(at: flight.progress)", with: "")
         if text.contains("message.progress") || text.contains("flight.progress")
@@ -139,8 +144,8 @@ import Testing
         }
       }
     }
-    // The layer of messages hands it to the motion. The space-time diagram draws no movement: how far a
-    // message came is a place on its line of time. The inspector says it as a number.
+    // The message layer passes the progress to `Motion`. The space-time diagram uses it as a position on its
+    // time axis, and the inspector prints it as a number.
     #expect(readers == ["MessageLayer.swift", "SpaceTimeEvents.swift", "InspectorRows.swift"])
   }
 }

@@ -8,7 +8,7 @@ import Testing
 @testable import App
 @testable import Views
 
-/// Clusters of more nodes than there is room for cards.
+/// Clusters with too many nodes to draw a card for each.
 @Suite struct CrowdTests {
   static let sizes = [Size(76, 6), Size(76, 9), Size(76, 11), Size(59, 17), Size(102, 25), Size(36, 7)]
 
@@ -18,25 +18,26 @@ import Testing
     for line in lines { _ = play.run(line: line) }
     return play
   }
+
   private func cluster(_ play: Play, _ theme: Theme = Theme()) throws -> String {
     let rect = try #require(play.layout[.diagram])
     return play.drawn(theme).rows[rect.y..<rect.maxY].joined(separator: "\n")
   }
 
-  @Test(.long) func `up to 64 nodes have a place each, with their whole names and a sign`() {
+  @Test(.long) func `up to 64 nodes fit without overlapping, with room for a name and a symbol`() {
     for count in [12, 13, 24, 33, 48, 64] {
       for shape in [Shape.ring, .row, .tree, .tiers, .regions] {
         for size in Self.sizes where size.width > 40 {
-          let room = Rect(x: 2, y: 1, width: size.width, height: size.height)
-          let arrangement = Arrangement(Members(shape: shape, nodes: count, longest: 3), in: room)
-          let places = (0..<count).compactMap { arrangement.cards[$0] }
-          #expect(places.count == count, "\(count) \(shape) \(size)")
-          let isWhole = places.allSatisfy { $0.intersection(room) == $0 && $0.width >= 4 }
-          #expect(isWhole, "\(count) \(shape) \(size)")
-          let all = places + (arrangement.selected.map { [$0] } ?? [])
-          for (index, one) in all.enumerated() {
-            for other in all[(index + 1)...] {
-              #expect(one.intersection(other).isEmpty, "\(count) \(shape) \(size): \(one) \(other)")
+          let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
+          let arrangement = Arrangement(Members(shape: shape, nodes: count, longest: 3), in: area)
+          let nodeRects = (0..<count).compactMap { arrangement.cards[$0] }
+          #expect(nodeRects.count == count, "\(count) \(shape) \(size)")
+          let allFit = nodeRects.allSatisfy { $0.intersection(area) == $0 && $0.width >= 4 }
+          #expect(allFit, "\(count) \(shape) \(size)")
+          let rects = nodeRects + (arrangement.selected.map { [$0] } ?? [])
+          for (index, rect) in rects.enumerated() {
+            for other in rects[(index + 1)...] {
+              #expect(rect.intersection(other).isEmpty, "\(count) \(shape) \(size): \(rect) \(other)")
             }
           }
         }
@@ -44,7 +45,7 @@ import Testing
     }
   }
 
-  @Test func `the largest tier is the crowd, and all others stand in one row above it`() throws {
+  @Test func `the largest tier is drawn compactly, with all other nodes in one row above it`() throws {
     let roster = try Catalog.netsplit.entry(named: "scatter-gather").schema.roster()
     for size in [Size(46, 9), Size(54, 9), Size(76, 8), Size(76, 11), Size(102, 25)] {
       let cards = Arrangement(Members(shape: .tiers, roster), in: Rect(size)).cards
@@ -57,7 +58,7 @@ import Testing
     }
   }
 
-  @Test func `digits make a number together, so that every node can be selected`() throws {
+  @Test func `consecutive digits form a number, so every node can be selected`() throws {
     var play = try play(64, Size(80, 24))
     for number in 1...64 {
       _ = play.update(.escape)
@@ -65,34 +66,37 @@ import Testing
       #expect(play.selection == .node(NodeID(number - 1)), "\(number)")
     }
     _ = play.update(.character("7"))
-    #expect(play.selection == .node(NodeID(6)), "there is no 647")
+    #expect(play.selection == .node(NodeID(6)), "there is no node 647")
     _ = play.update(.right)
     _ = play.update(.character("1"))
     #expect(play.selection == .node(NodeID(0)), "another key ends the number")
   }
-  @Test func `where there are few nodes, each digit is a number`() throws {
+
+  @Test func `in a small cluster, each digit selects a node`() throws {
     var play = try Play.free("heartbeat-failover")
     for digit in ["1", "2"] as [Unicode.Scalar] { _ = play.update(.character(digit)) }
     #expect(play.selection == .node(NodeID(1)))
   }
-  @Test func `left and right lead to every node, up and down to the next row`() throws {
+
+  @Test func `the right arrow reaches every node, and up and down change rows`() throws {
     var play = try play(64, Size(80, 24))
-    var seen: Set<NodeID> = []
+    var visitedNodes: Set<NodeID> = []
     for _ in 0..<64 {
       _ = play.update(.right)
-      if let node = play.selection?.node { seen.insert(node) }
+      if let node = play.selection?.node { visitedNodes.insert(node) }
     }
-    #expect(seen.count == 64)
-    let room = DiagramCache.room(inside: try #require(play.layout[.diagram]).inset(by: 1))
-    let cards = Arrangement(Members(shape: .ring, play.world.roster), in: room).cards
+    #expect(visitedNodes.count == 64)
+    let area = DiagramCache.room(inside: try #require(play.layout[.diagram]).inset(by: 1))
+    let cards = Arrangement(Members(shape: .ring, play.world.roster), in: area).cards
     _ = play.run(line: "select n1")
     _ = play.update(.down)
-    let below = try #require(play.selection?.node)
-    #expect(try #require(cards[below.index]).y > (try #require(cards[0])).y)
+    let nodeBelow = try #require(play.selection?.node)
+    #expect(try #require(cards[nodeBelow.index]).y > (try #require(cards[0])).y)
     _ = play.update(.up)
     #expect(play.selection == .node(NodeID(0)))
   }
-  @Test func `a partition is painted with the same numbers`() throws {
+
+  @Test func `the partition editor accepts multi-digit node numbers`() throws {
     var play = try play(24, Size(80, 24))
     for key in ["p", "2", ",", "1", "2", ",", "3"] as [Unicode.Scalar] { _ = play.update(.character(key)) }
     _ = play.update(.enter)
@@ -100,7 +104,7 @@ import Testing
     #expect(play.world.sides.first == [1, 2, 11].map(NodeID.init))
   }
 
-  @Test func `every state has a sign of its own, and the frame explains it`() throws {
+  @Test func `every node state has its own symbol, explained in the legend`() throws {
     let play = try play(
       24, Size(80, 24), "seek 1s", "crash n5", "freeze n9", "seek 3500ms", "select n7")
     for glyphs in [GlyphLevel.braille, .ascii] {
@@ -109,12 +113,14 @@ import Testing
       #expect(text.contains("frozen 1") && text.contains("down 1") && text.contains("A ALERT"), "\(text)")
     }
   }
-  @Test func `behind fog the signs say what the selected node holds of the others`() throws {
+
+  @Test func `in a node's view, the symbols show what it believes about its peers`() throws {
     let play = try play(24, Size(80, 24), "seek 1s", "crash n5", "seek 12s", "node-view n7")
     let text = try cluster(play)
     #expect(text.contains("n5 D") && text.contains("D dead 1") && !text.contains("×"), "\(text)")
   }
-  @Test func `a partition of many is seen on a small screen`() throws {
+
+  @Test func `a partition of a large cluster is visible on a small screen`() throws {
     let half = (1...12).map { "n\($0)" }.joined(separator: " ")
     for line in ["partition \(half) | rest", "partition n1 n3 n5 n7 n20 | rest"] {
       let text = try cluster(try play(24, Size(80, 24), "seek 1s", line, "seek 1200ms"))
@@ -122,11 +128,11 @@ import Testing
     }
   }
 
-  @Test func `another number of nodes is another run, and z brings the last one back`() throws {
+  @Test func `changing the node count starts a new run, and z restores the previous one`() throws {
     var play = try play(64, Size(80, 24), "seek 2s", "select n60")
     _ = play.run(line: "set members 12")
     #expect(play.world.roster.nodes.count == 12 && play.session.now == .zero)
-    #expect(play.selection == .node(NodeID(0)), "n60 is gone")
+    #expect(play.selection == .node(NodeID(0)), "n60 no longer exists")
     _ = play.update(.character("z"))
     #expect(play.world.roster.nodes.count == 64 && play.session.now == Instant.zero + .seconds(2))
   }

@@ -8,12 +8,13 @@ import Testing
 @testable import App
 @testable import Views
 
-/// A number of each run over another one.
+/// The curve panel, which plots a metric against a setting with one point per run.
 @Suite struct CurvePanelTests {
   private static func panel(_ play: Play) throws -> [String] {
     play.drawn().part(try #require(play.layout[.curve])).rows
   }
-  /// A shop with one web server, and the same with two and with four.
+
+  /// Three runs of an online shop, with one, two and four web servers.
   private static func shops(_ size: Size = Size(80, 24)) throws -> Play {
     var play = try Play.free("web-tiers", seed: 26, size)
     for line in [
@@ -26,7 +27,7 @@ import Testing
   }
 
   @Test(.long)
-  func `each run is a point with its name and number, higher where the number is larger`() throws {
+  func `each run is a labeled point, and larger values are plotted higher`() throws {
     let play = try Self.shops()
     let rows = try Self.panel(play)
     func row(_ name: String) throws -> Int {
@@ -40,12 +41,12 @@ import Testing
   }
 
   @Test(.long, arguments: [Size(40, 12), Size(100, 30), Size(200, 60)])
-  func `every screen has room for all points`(_ size: Size) throws {
+  func `all points are visible at every screen size`(_ size: Size) throws {
     let rows = try Self.panel(Self.shops(size))
     #expect(rows.joined().count { $0 == "●" } == 3, "\(rows)")
   }
 
-  @Test(.long) func `up and down show another number, and an unknown one is named with the nearest`() throws {
+  @Test(.long) func `the down arrow switches metrics, and a misspelled metric gets a suggestion`() throws {
     var play = try Self.shops()
     _ = play.update(.down)
     #expect(play.status.hasPrefix("latency_p50 vs. web"), "\(play.status)")
@@ -53,7 +54,7 @@ import Testing
     #expect(play.status == "No setting or metric \"pagse\"; did you mean \"pages\"?")
   }
 
-  @Test func `a run with more servers has the same clients, who ask for the same`() throws {
+  @Test func `a replay with more servers keeps the same clients and requests`() throws {
     var play = try Play.free("raft", seed: 21)
     for line in ["seek 1s", "op east write cart book", "seek 2s", "bookmark five"] {
       _ = play.run(line: line)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import App
 
-/// The learner as the network.
+/// Manual scheduling, where the learner decides which message is delivered next.
 @Suite struct DeliveriesTests {
   private static func scene() throws -> Play {
     var play = try Play.free("ping-stream", Size(80, 24))
@@ -12,23 +12,24 @@ import Testing
     _ = play.run(line: "seek 1s")
     return play
   }
+
   private static func received(_ play: Play) -> Value? { play.world.nodes[1].inspection?["received"] }
 
-  @Test func `m chooses the next message, and Enter delivers it`() throws {
+  @Test func `m selects the next message, and Enter delivers it`() throws {
     var play = try Self.scene()
     #expect(play.world.flights.allSatisfy(\.isReady) && play.world.flights.count >= 3)
     try SpaceTimeTests.press("m m m", &play)
     #expect(play.status.contains("is ready to deliver. Enter delivers"), "\(play.status)")
     try SpaceTimeTests.press("enter", &play)
     #expect(Self.received(play) == .list([.int(3)]), "\(play.status)")
-    // The oldest that waits is selected now.
+    // The oldest pending message is now selected.
     try SpaceTimeTests.press("enter m enter", &play)
     #expect(Self.received(play) == .list([.int(3), .int(1), .int(4)]))
     try SpaceTimeTests.press("z", &play)
     #expect(Self.received(play) == .list([.int(3), .int(1)]))
   }
 
-  @Test func `what waits is shown at its receiver's end, counted and named`() throws {
+  @Test func `messages awaiting delivery are drawn at the receiver, counted and explained`() throws {
     var play = try Self.scene()
     let text = Golden.text(play.drawn())
     #expect(text.contains("0 in flight · \(play.world.flights.count) to deliver"), "\(text)")
@@ -42,27 +43,29 @@ import Testing
     #expect(Self.received(play) == .list((1...5).map { .int($0) }), "\(play.status)")
   }
 
-  @Test func `the list delivers a line by its number, and z takes the whole line back`() throws {
+  @Test func `a digit delivers a whole row of the list, and z undoes the whole row`() throws {
     var play = try Play.free("synod", Size(80, 24))
     for line in ["set scheduling manual", "op p1 propose mia", "view deliveries"] { _ = play.run(line: line) }
-    func promised(_ play: Play) -> [Value?] { play.world.nodes.suffix(3).map { $0.inspection?["ballot"] } }
+    func promisedBallots(_ play: Play) -> [Value?] {
+      play.world.nodes.suffix(3).map { $0.inspection?["ballot"] }
+    }
     #expect(Golden.text(play.drawn()).contains("1 p1>a1 a2 a3 prepare 1"), "\(Golden.text(play.drawn()))")
     try SpaceTimeTests.press("1", &play)
-    #expect(promised(play) == [.int(1), .int(1), .int(1)], "\(play.status)")
+    #expect(promisedBallots(play) == [.int(1), .int(1), .int(1)], "\(play.status)")
     #expect(Golden.text(play.drawn()).contains("1 a1 a2 a3>p1 promise 1"))
     try SpaceTimeTests.press("z", &play)
-    #expect(promised(play) == [.int(0), .int(0), .int(0)] && play.world.flights.count == 3)
+    #expect(promisedBallots(play) == [.int(0), .int(0), .int(0)] && play.world.flights.count == 3)
     try SpaceTimeTests.press("ctrl-r", &play)
-    #expect(promised(play) == [.int(1), .int(1), .int(1)], "\(play.status)")
+    #expect(promisedBallots(play) == [.int(1), .int(1), .int(1)], "\(play.status)")
     try SpaceTimeTests.press("enter", &play)
     #expect(play.world.flights.map(\.name.kind) == ["accept", "accept", "accept"], "\(play.status)")
   }
 
-  @Test func `a dial offers it, and completion knows it`() throws {
+  @Test func `manual scheduling is offered in the settings picker and by completion`() throws {
     var play = try Play.free("ping-stream")
     try SpaceTimeTests.press("a", &play)
     guard case .choice(let choice) = play.overlay else {
-      Issue.record("no choice")
+      Issue.record("the picker didn't open")
       return
     }
     #expect(choice.rows.map(\.line).contains("set scheduling manual"))
@@ -70,7 +73,7 @@ import Testing
     #expect(Prompt("set scheduling m").completions(in: play) == ["manual"])
   }
 
-  @Test func `without a hand, Enter goes on in the lesson as ever`() throws {
+  @Test func `with automatic scheduling, Enter doesn't deliver the selected message`() throws {
     var play = try Play.free("ping-stream")
     _ = play.run(line: "seek 110ms")
     try SpaceTimeTests.press("m enter", &play)

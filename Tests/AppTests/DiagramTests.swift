@@ -6,6 +6,7 @@ import Wording
 @testable import App
 @testable import Views
 
+/// The cluster diagram, drawn from hand-built scenes.
 @Suite struct DiagramTests {
   static let size = Size(63, 19)
 
@@ -14,9 +15,10 @@ import Wording
     pane.draw(on: &canvas, in: Rect(size))
     return canvas
   }
+
   static func text(_ pane: DiagramPane, _ size: Size = size) -> String { Golden.text(draw(pane, size)) }
 
-  /// Two regions of five nodes, cut from each other.
+  /// Five nodes in two regions that are partitioned from each other.
   static var regions: Scene {
     let names = ["n1", "n2", "n3", "n4", "n5"]
     let roster = Roster(
@@ -26,9 +28,9 @@ import Wording
         Group(kind: .region, name: "us-east", members: ["n3", "n4", "n5"]),
       ])
     var nodes = names.enumerated().map { index, name in
-      let leads = index == 0 || index == 3
+      let isLeader = index == 0 || index == 3
       return Scenes.node(
-        index, name, badge: leads ? "LEAD" : "FOLL", tone: leads ? .strong : .plain, now: 7310,
+        index, name, badge: isLeader ? "LEAD" : "FOLL", tone: isLeader ? .strong : .plain, now: 7310,
         ["term": .int(index < 2 ? 4 : 5), "x": .int(index < 2 ? 1 : 9)])
     }
     nodes += [
@@ -42,7 +44,8 @@ import Wording
     ]
     return scene
   }
-  /// One direction cut, another link slow, one node frozen, one slowed, one with a wrong clock.
+
+  /// A link cut in one direction, a slow link, a frozen node, a slow node and a node with a skewed clock.
   static var faults: Scene {
     var scene = Scenes.election
     scene.links[Direction(NodeID(4), NodeID(3))] = Scenes.link(cut: true)
@@ -55,7 +58,7 @@ import Wording
     return scene
   }
 
-  /// Every fault that a link can have, each on a link of its own, and a damaged message.
+  /// Every kind of link fault, each on a separate link, and a corrupted message.
   static var links: Scene {
     var scene = Scenes.election
     func direction(_ from: Int, _ to: Int) -> Direction { Direction(NodeID(from), NodeID(to)) }
@@ -78,36 +81,37 @@ import Wording
   }
 
   @Test(arguments: GlyphLevel.allCases)
-  func `what a fault did to a link and its direction can be read without colour`(_ glyphs: GlyphLevel) throws
-  {
+  func `link faults and their directions are readable without color`(_ glyphs: GlyphLevel) throws {
     for size in [Size(63, 19), Size(78, 11)] {
       let pane = DiagramPane(Self.links, theme: Theme(.mono, glyphs: glyphs))
       let text = Self.text(pane, size)
-      let to = glyphs == .ascii ? ">" : "→"
-      for words in ["n1\(to)n2 cut", "no Vote", "200 ms 5% lost", "!Append"] {
-        #expect(text.contains(words), "\(size): \(words)")
+      let arrow = glyphs == .ascii ? ">" : "→"
+      for label in ["n1\(arrow)n2 cut", "no Vote", "200 ms 5% lost", "!Append"] {
+        #expect(text.contains(label), "\(size): \(label)")
       }
       #expect(text.unicodeScalars.contains(Glyph.clog.at(glyphs)) && text.contains("2 clogged"))
     }
   }
 
-  @Test func `links, faults, fog, painting and regions look as reviewed`() throws {
+  @Test func `links, faults, a node's view, the partition editor and regions match their golden files`()
+    throws
+  {
     let painting = [NodeID(0): 0, NodeID(1): 0, NodeID(2): 1, NodeID(4): 1]
-    func look(at name: String, _ make: (Theme) -> DiagramPane) throws {
+    func check(_ name: String, _ make: (Theme) -> DiagramPane) throws {
       try Golden.look(at: "diagram-\(name)", sizes: [Self.size]) { Self.draw(make($1), $0) }
     }
-    try look(at: "links") { DiagramPane(Self.links, theme: $0) }
-    try look(at: "faults") {
+    try check("links") { DiagramPane(Self.links, theme: $0) }
+    try check("faults") {
       DiagramPane(Self.faults, theme: $0, selection: .link(Direction(NodeID(1), NodeID(2))))
     }
-    try look(at: "fog") { DiagramPane(Scenes.failover, theme: $0, viewpoint: NodeID(1)) }
-    try look(at: "painting") {
+    try check("fog") { DiagramPane(Scenes.failover, theme: $0, viewpoint: NodeID(1)) }
+    try check("painting") {
       DiagramPane(Scenes.election, theme: $0, selection: .node(NodeID(3)), painting: painting)
     }
-    try look(at: "regions") { DiagramPane(Self.regions, theme: $0) }
+    try check("regions") { DiagramPane(Self.regions, theme: $0) }
   }
 
-  @Test func `a message is where its progress says`() {
+  @Test func `a message's position is proportional to its progress`() {
     var columns: [Int] = []
     for progress in [0.1, 0.5, 0.9] {
       var scene = Scenes.lane
@@ -120,29 +124,30 @@ import Wording
     #expect(abs(columns[1] - Self.size.width / 2) <= 1)
   }
 
-  @Test func `messages too close to tell apart are counted`() {
+  @Test func `overlapping messages are drawn as a count`() {
     var scene = Scenes.lane
     scene.flights = (1...3).map { Scenes.message(0, 1, "data", number: $0, progress: 0.5) }
     #expect(Self.text(DiagramPane(scene, theme: Theme())).contains("●3 data"))
   }
 
-  @Test func `the cursor rests on what is selected`() throws {
-    let node = Self.draw(DiagramPane(Scenes.election, theme: Theme(.mono), selection: .node(NodeID(1))))
-    let place = try #require(node.cursor)
-    #expect(node[place].scalar == "►" && node[place].style.attributes.contains(.reverse))
+  @Test func `the terminal cursor is placed on the selection`() throws {
+    let nodeCanvas = Self.draw(DiagramPane(Scenes.election, theme: Theme(.mono), selection: .node(NodeID(1))))
+    let nodeCursor = try #require(nodeCanvas.cursor)
+    #expect(
+      nodeCanvas[nodeCursor].scalar == "►" && nodeCanvas[nodeCursor].style.attributes.contains(.reverse))
     let name = MessageName(from: NodeID(0), to: NodeID(1), kind: "data", number: 5)
-    let message = Self.draw(DiagramPane(Scenes.lane, theme: Theme(.mono), selection: .message(name)))
-    let spot = try #require(message.cursor)
-    #expect(message[spot].style.attributes.contains(.reverse))
+    let messageCanvas = Self.draw(DiagramPane(Scenes.lane, theme: Theme(.mono), selection: .message(name)))
+    let messageCursor = try #require(messageCanvas.cursor)
+    #expect(messageCanvas[messageCursor].style.attributes.contains(.reverse))
     let direction = Direction(NodeID(4), NodeID(3))
-    let link = Self.text(DiagramPane(Scenes.election, theme: Theme(), selection: .link(direction)))
-    #expect(link.contains("n5→n4"))
+    let linkText = Self.text(DiagramPane(Scenes.election, theme: Theme(), selection: .link(direction)))
+    #expect(linkText.contains("n5→n4"))
   }
 
-  @Test func `fog shows nothing that the node cannot know`() {
+  @Test func `a node's view shows nothing that the node can't know`() {
     let text = Self.text(DiagramPane(Scenes.failover, theme: Theme(), viewpoint: NodeID(1)))
-    for hidden in ["cart=book", "heartbeat", "╳", "×", "BACK", "in flight"] {
-      #expect(!text.contains(hidden))
+    for secret in ["cart=book", "heartbeat", "╳", "×", "BACK", "in flight"] {
+      #expect(!text.contains(secret))
     }
     #expect(text.contains("cart=lamp") && text.contains("?"))
     var canvas = Canvas(Size(100, 10))
@@ -153,17 +158,17 @@ import Wording
     #expect(!Golden.text(canvas).contains("write cart book"))
   }
 
-  @Test func `a loss, a cut direction and a slow link say so in words`() {
+  @Test func `lost messages, link faults and node faults have text labels`() {
     let text = Self.text(DiagramPane(Self.faults, theme: Theme()))
-    for words in ["×lost: down", "n5→n4 cut", "200 ms", "frozen", "slow ×10", "+400 ms"] {
-      #expect(text.contains(words), "\(words)")
+    for label in ["×lost: down", "n5→n4 cut", "200 ms", "frozen", "slow ×10", "+400 ms"] {
+      #expect(text.contains(label), "\(label)")
     }
   }
 
   @Test(arguments: [
     (CrashKind.wipe, "disk wiped"), (.unsynced, "write lost"), (.torn, "write torn"),
   ])
-  func `a node that is down says what the crash did to its disk`(_ crash: CrashKind, _ words: String) {
+  func `a crashed node shows what the crash did to its disk`(_ crash: CrashKind, _ label: String) {
     for size in [CardSize.large, .medium] {
       var scene = Scenes.election
       scene.nodes[0] = Scenes.node(
@@ -171,20 +176,20 @@ import Wording
       var canvas = Canvas(size.node)
       NodeCard(node: scene.nodes[0], scene: scene, theme: Theme(), rows: CardRows(scene, []))
         .draw(on: &canvas, in: Rect(size.node))
-      #expect(Golden.text(canvas).contains(words), "\(Golden.text(canvas))")
+      #expect(Golden.text(canvas).contains(label), "\(Golden.text(canvas))")
     }
   }
 
-  @Test func `nothing moves while a run goes on`() {
-    let room = Rect(x: 1, y: 1, width: 61, height: 17)
-    let before = Arrangement(Members(shape: .ring, Scenes.election.roster), in: room)
+  @Test func `cards stay in place when faults occur`() {
+    let area = Rect(x: 1, y: 1, width: 61, height: 17)
+    let before = Arrangement(Members(shape: .ring, Scenes.election.roster), in: area)
     var scene = Self.faults
     scene.sides = [[NodeID(0)], [NodeID(1), NodeID(2), NodeID(3), NodeID(4)]]
-    let after = Arrangement(Members(shape: scene.shape, scene.roster), in: room)
+    let after = Arrangement(Members(shape: scene.shape, scene.roster), in: area)
     #expect(before.cards == after.cards)
   }
 
-  @Test func `body text has no colour in any theme, and meaning never rests on colour alone`() {
+  @Test func `body text is unstyled in every theme, and the mono theme marks errors without color`() {
     for column in Palette.Column.allCases { #expect(Palette(column).style(.text) == .plain) }
     #expect(Palette(.mono).style(.bad) != Palette(.mono).style(.text))
     for role in Role.allCases { #expect(Palette(.mono).style(role).foreground == -1) }

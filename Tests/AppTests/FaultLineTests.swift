@@ -7,15 +7,16 @@ import Testing
 @testable import App
 @testable import Views
 
-/// Faults on the command line: what may be left out, what is offered, what the screen then says.
+/// Fault commands at the prompt: optional targets, completions and status messages.
 @Suite struct FaultLineTests {
-  /// A store at 130 ms: n1 has replicated a write to n2 and n3.
+  /// A key-value store at 130 ms, while n1 is replicating a write to n2 and n3.
   private func play() throws -> Play {
     let lines = ["system replicated-kv", "seed 5", "100ms op user write greeting bye"]
     var session = Session(try ScenarioText.read(lines, systems: .netsplit))
     session.advance(by: .milliseconds(130))
     return Play(session)
   }
+
   private func completions(_ text: String, _ play: Play) -> [String] {
     Prompt(text).completions(in: play)
   }
@@ -35,15 +36,17 @@ import Testing
     ("select message", "corrupt", "corrupt n1>n2 replicate#1"), ("select n2", "crash n9", "crash n9"),
     ("select n2", "heal", "heal"), ("select n2", "cut", "cut"),
   ])
-  func `what a command is without means what is selected`(_ selected: String, _ line: String, _ full: String)
+  func `a command without a target applies to the selection`(
+    _ selectCommand: String, _ line: String, _ expectedLine: String
+  )
     throws
   {
     var play = try play()
-    _ = play.run(line: selected)
-    #expect(play.filledIn(line) == full)
+    _ = play.run(line: selectCommand)
+    #expect(play.filledIn(line) == expectedLine)
   }
 
-  @Test func `the key for the next link says that it is cut, and what mends it`() throws {
+  @Test func `K selects the next link, and says whether it's cut and how to restore it`() throws {
     var play = try play()
     _ = play.update(.character("K"))
     #expect(play.status == "n1>n2 takes 20 ms. x cuts this direction, s slows both.")
@@ -57,17 +60,20 @@ import Testing
     #expect(play.status == "n1>n2 takes 20 ms, is cut. x restores it, s slows both.")
   }
 
-  @Test func `the place of a mistake is counted in the line with the name filled in`() throws {
+  @Test func `an error's column refers to the line with the target filled in`() throws {
     var play = try play()
     _ = play.run(line: "select n1>n3")
     for key in [Key.character(":")] + "clog for 3x".unicodeScalars.map(Key.init(typed:)) + [.enter] {
       _ = play.update(key)
     }
-    guard case .prompt(let prompt)? = play.overlay else { return #expect(Bool(false), "no prompt is open") }
+    guard case .prompt(let prompt)? = play.overlay else {
+      Issue.record("no prompt is open")
+      return
+    }
     #expect(prompt.text == "clog n1>n3 for 3x" && prompt.problem?.column == 16)
   }
 
-  @Test func `every word of a fault is offered where it may stand`() throws {
+  @Test func `every argument of a fault command is completed in its position`() throws {
     let play = try play()
     #expect(completions("crash n2 ", play) == ["wipe", "unsynced", "torn"])
     #expect(completions("cut n1>n2 ", play) == ["kind"])
@@ -77,7 +83,7 @@ import Testing
     #expect(completions("link all p", play) == ["pareto"])
     #expect(completions("corrupt ", play) == ["n1>n2 replicate#1", "n1>n3 replicate#1"])
     #expect(completions("fire n1 ", play) == ["retry"])
-    for verb in CommandText.names { #expect(completions(String(verb.dropLast()), play).contains(verb)) }
+    for name in CommandText.names { #expect(completions(String(name.dropLast()), play).contains(name)) }
   }
 
   @Test(arguments: [
@@ -90,19 +96,21 @@ import Testing
     ("link all pareto 1ms alpha 2.5", "From now on all links take pareto 1 ms alpha 2.5."),
     ("corrupt n2>n1 forward#1", "n2>n1 forward#1 is no longer in flight: it arrived or was lost."),
   ])
-  func `the status line says what a fault did, or why not`(_ line: String, _ sentence: String) throws {
+  func `the status line reports a fault's effect, or why it was rejected`(
+    _ line: String, _ expectedStatus: String
+  ) throws {
     var play = try play()
     _ = play.run(line: line)
-    #expect(play.status == sentence)
+    #expect(play.status == expectedStatus)
   }
 
-  @Test func `a damaged message says what it says now, and undo makes it whole`() throws {
+  @Test func `a corrupted message shows its new contents, and undo restores it`() throws {
     var play = try play()
     _ = play.run(line: "corrupt n1>n2 replicate#1")
     let message = try #require(play.world.flights.first)
     #expect(message.isCorrupt)
     #expect(play.status == "n1>n2 replicate#1 is corrupted. It now says \(message.payload).")
     _ = play.run(line: "undo")
-    #expect(play.world.flights.first.map { $0.isCorrupt } == false)
+    #expect(play.world.flights.first?.isCorrupt == false)
   }
 }

@@ -9,27 +9,27 @@ import Wording
 @testable import App
 @testable import Views
 
-/// In the fog of a node, two runs that it cannot tell apart look the same, cell for cell.
+/// In a node's view, two runs that the node can't distinguish must look identical, cell for cell.
 @Suite struct FogTests {
   static let sizes = [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)]
   static let panels: [PanelID] = [.diagram, .inspector, .events, .history, .timeline]
 
-  /// A run of three nodes of which the third is cut off from the start, so that nothing reaches it.
+  /// A three-node run seen from one node, which is isolated from the start. `commands` run at 900 ms.
   static func play(
-    _ system: String, alone: String, at milli: Int64, then commands: [String]
+    _ system: String, alone isolatedNode: String, at milliseconds: Int64, then commands: [String]
   ) throws -> Play {
     let names = ["n1", "n2", "n3"]
     var session = Session(
       Scenario(
         system: try Catalog.netsplit.entry(named: system), seed: 3,
         roster: Roster(nodes: names, clients: [Client(name: "west", near: "n1")])))
-    let others = (names + ["west"]).filter { $0 != alone }.joined(separator: " ")
-    try session.submit(try session.text.parse("partition \(alone) | \(others)"))
+    let others = (names + ["west"]).filter { $0 != isolatedNode }.joined(separator: " ")
+    try session.submit(try session.text.parse("partition \(isolatedNode) | \(others)"))
     session.advance(by: .milliseconds(900))
     for line in commands { try session.submit(try session.text.parse(line)) }
-    session.advance(by: .milliseconds(milli - 900))
+    session.advance(by: .milliseconds(milliseconds - 900))
     var play = Play(session)
-    _ = play.run(line: "node-view \(alone)")
+    _ = play.run(line: "node-view \(isolatedNode)")
     return play
   }
 
@@ -41,66 +41,68 @@ import Wording
     return canvas
   }
 
-  /// What can be done to the others without n3 learning of it: each against doing nothing.
+  /// Commands that n3 can't detect. Each is compared with a run in which nothing is done.
   static let hidden: [[String]] = [
     ["crash n1"], ["crash n1 wipe", "crash n2"], ["freeze n2"], ["cut n1>n2", "link n1-n2 300ms"],
     ["clog n1>n2 for 5s"], ["clock n1 +400ms drift 50ppm"], ["slow n2 10"], ["op west write cart book"],
   ]
 
   @Test(.long, arguments: hidden, sizes)
-  func `what a node cannot tell apart looks the same in its fog`(_ commands: [String], _ size: Size) throws {
-    for milli in [Int64(1200), 2345] {
-      var quiet = try Self.play("heartbeat-failover", alone: "n3", at: milli, then: [])
-      var busy = try Self.play("heartbeat-failover", alone: "n3", at: milli, then: commands)
-      #expect(quiet.world.digest != busy.world.digest, "the runs differ")
+  func `runs that a node can't distinguish look identical in its view`(_ commands: [String], _ size: Size)
+    throws
+  {
+    for milliseconds in [Int64(1200), 2345] {
+      var baseline = try Self.play("heartbeat-failover", alone: "n3", at: milliseconds, then: [])
+      var variant = try Self.play("heartbeat-failover", alone: "n3", at: milliseconds, then: commands)
+      #expect(baseline.world.digest != variant.world.digest, "the runs must actually differ")
       for panel in Self.panels {
         for isZoomed in [false, true] {
           for isSpaceTime in [false, true] {
-            for which in [0, 1] {
-              var play = which == 0 ? quiet : busy
+            func arrange(_ play: inout Play) {
               play.workspace.focus = panel
               play.workspace.isZoomed = isZoomed
               play.workspace.stage = isSpaceTime ? .spaceTime : .diagram
               if isSpaceTime, panel == .diagram { play.workspace.focus = .spaceTime }
-              if which == 0 { quiet = play } else { busy = play }
             }
-            Self.compare(quiet, busy, size, "\(commands) \(panel) zoomed \(isZoomed) \(isSpaceTime)")
+            arrange(&baseline)
+            arrange(&variant)
+            Self.compare(baseline, variant, size, "\(commands) \(panel) zoomed \(isZoomed) \(isSpaceTime)")
           }
         }
       }
     }
   }
 
-  static func compare(_ a: Play, _ b: Play, _ size: Size, _ what: String) {
-    let one = screen(a, size)
-    let other = screen(b, size)
-    guard one != other else { return }
-    let rows = zip(one.rows, other.rows).filter { $0 != $1 }.prefix(3).map { "- \($0)\n+ \($1)" }
-    Issue.record("\(what) at \(size.width)x\(size.height):\n\(rows.joined(separator: "\n"))")
+  /// Records an issue that shows the first differing rows, unless both runs draw the same screen.
+  static func compare(_ a: Play, _ b: Play, _ size: Size, _ label: String) {
+    let screenA = screen(a, size)
+    let screenB = screen(b, size)
+    guard screenA != screenB else { return }
+    let differences = zip(screenA.rows, screenB.rows).filter { $0 != $1 }.prefix(3).map { "- \($0)\n+ \($1)" }
+    Issue.record("\(label) at \(size.width)x\(size.height):\n\(differences.joined(separator: "\n"))")
   }
 
-  /// What keys say in the fog is the same too.
   @Test(.long, arguments: hidden)
-  func `keys tell nothing that a node cannot know`(_ commands: [String]) throws {
+  func `no key reveals anything that the node can't know`(_ commands: [String]) throws {
     let keys: [Key] = [
       .character("."), .character(","), .character("m"), .character("M"), .character("K"), .character("y"),
       .character("1"), .character("2"), .character("e"), .up, .down, .tab, .character("t"), .character("n"),
       .character("d"), .character("x"), .character("s"), .character("<"), .pageUp, .home,
       .character(">"), .character("["), .character("]"), .pageDown, .end,
     ]
-    let quietStart = try Self.play("heartbeat-failover", alone: "n3", at: 2345, then: [])
-    let busyStart = try Self.play("heartbeat-failover", alone: "n3", at: 2345, then: commands)
+    let initialBaseline = try Self.play("heartbeat-failover", alone: "n3", at: 2345, then: [])
+    let initialVariant = try Self.play("heartbeat-failover", alone: "n3", at: 2345, then: commands)
     for panel in Self.panels {
       for key in keys {
-        var quiet = quietStart
-        var busy = busyStart
-        quiet.workspace.focus = panel
-        busy.workspace.focus = panel
+        var baseline = initialBaseline
+        var variant = initialVariant
+        baseline.workspace.focus = panel
+        variant.workspace.focus = panel
         for _ in 0..<2 {
-          _ = quiet.update(key)
-          _ = busy.update(key)
+          _ = baseline.update(key)
+          _ = variant.update(key)
         }
-        Self.compare(quiet, busy, Size(140, 40), "\(commands) \(panel) \(key)")
+        Self.compare(baseline, variant, Size(140, 40), "\(commands) \(panel) \(key)")
       }
     }
   }
@@ -127,7 +129,7 @@ import Wording
     #expect(play.status.contains("no event"))
   }
 
-  @Test func `a message that is lost before it arrives is not seen by its receiver`() throws {
+  @Test func `a receiver's view doesn't reveal that a message to it was dropped`() throws {
     func play(_ line: String?) throws -> Play {
       var session = Session(
         Scenario(
@@ -140,15 +142,15 @@ import Wording
       _ = play.run(line: "node-view n2")
       return play
     }
-    // A command in both: that there is something to undo is the learner's knowledge.
-    let flying = try play("clock n1 +1ms")
-    let name = try #require(flying.world.flights.first?.name)
-    let dropped = try play("drop \(flying.text.print(name))")
-    #expect(dropped.world.flights.isEmpty && !flying.world.flights.isEmpty)
-    for size in Self.sizes { Self.compare(flying, dropped, size, "drop") }
+    // Give both runs a command, because the screen shows whether there's something to undo.
+    let baseline = try play("clock n1 +1ms")
+    let name = try #require(baseline.world.flights.first?.name)
+    let variant = try play("drop \(baseline.text.print(name))")
+    #expect(variant.world.flights.isEmpty && !baseline.world.flights.isEmpty)
+    for size in Self.sizes { Self.compare(baseline, variant, size, "drop") }
   }
 
-  @Test func `the clock in the title is the node's own`() throws {
+  @Test func `the title bar and the event list use the node's own clock`() throws {
     var session = Session(
       Scenario(
         system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 3,

@@ -7,12 +7,12 @@ import Testing
 
 @testable import App
 
-/// What a frame keeps of the last one is what it would draw.
+/// Frame caching: reusing parts of the previous frame must not change what's shown.
 @Suite struct FrameTests {
   private static let size = Size(120, 36)
 
   @Test(.long, arguments: 1...(isSweep ? 3 : 1), [size, Size(200, 60)])
-  func `a frame that keeps what it can shows what one drawn afresh does`(
+  func `a cached frame matches one drawn from scratch`(
     _ seed: UInt64, _ size: Size
   ) throws {
     let home = AppFlowTests.Home()
@@ -26,40 +26,40 @@ import Testing
         app.tick(.milliseconds(33))
         _ = app.frame(size)
       }
-      // Once it stands still, or has just been touched, nothing of before may be left.
+      // After any key press, even an unbound one, nothing stale may remain on the screen.
       _ = app.update(.f(5))
-      var fresh = Canvas(size)
-      app.draw(on: &fresh)
-      #expect(app.frame(size) == fresh, "seed \(seed) at \(size.width)x\(size.height), after \(key)")
+      var freshFrame = Canvas(size)
+      app.draw(on: &freshFrame)
+      #expect(app.frame(size) == freshFrame, "seed \(seed) at \(size.width)x\(size.height), after \(key)")
     }
   }
 
-  @Test func `what moves is drawn in every frame, the cluster and what is read less often`() throws {
+  @Test func `during playback, the cluster is redrawn much more often than the title bar`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()
     app.resize(to: Self.size)
     try app.open(system: "heartbeat-failover")
     _ = app.update(.character(" "))
     var titles: Set<String> = []
-    var moves: Set<[String]> = []
+    var clusterFrames: Set<[String]> = []
     for _ in 0..<60 {
       app.tick(.milliseconds(33))
       let rows = app.frame(Self.size).rows
       titles.insert(rows[0])
-      moves.insert(Array(rows[1..<24]))
+      clusterFrames.insert(Array(rows[1..<24]))
     }
     #expect((5...10).contains(titles.count), "the clock was drawn \(titles.count) times in two seconds")
-    #expect(moves.count > 25, "the cluster was another \(moves.count) times in two seconds")
+    #expect(clusterFrames.count > 25, "the cluster changed \(clusterFrames.count) times in two seconds")
   }
 
-  @Test func `nothing is drawn while nothing moves`() throws {
+  @Test func `nothing is redrawn while the app is idle`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()
     try app.open(system: "heartbeat-failover")
     var terminal = MemoryTerminal(Self.size, input: [.character("c")])
     _ = EventLoop.run(&app, on: &terminal, longestWait: .seconds(600))
-    #expect(terminal.frames.count == 2, "at the start, and after the key")
-    // It waits for a key and for nothing else, and looks once whether there are more.
+    #expect(terminal.frames.count == 2, "one frame at the start and one after the key")
+    // The loop either blocks until the next key or polls for more input. It never sets a timer.
     #expect(terminal.limits.allSatisfy { $0 == nil || $0 == .zero })
   }
 }

@@ -18,29 +18,29 @@ enum Golden {
     }
   }
 
-  /// Reviews a scene as people see it: its text at a few sizes, and its colours at the first of them.
+  /// Compares a scene with its golden file, which has the text at each size and the colors at the first size.
   ///
-  /// It has no other pictures, because nobody reads hundreds of them. On every size it also has to be drawn
-  /// without colours and with ASCII signs alone.
+  /// Other variants have no golden files, because nobody would review hundreds of them. Instead, this checks
+  /// that the monochrome ASCII theme draws only uncolored ASCII at every size.
   static func look(
     at name: String, sizes: [Size] = [Size(80, 24), Size(100, 30)],
     sourceLocation: SourceLocation = #_sourceLocation, _ draw: (Size, Theme) throws -> Canvas
   ) throws {
-    var pictures = ""
+    var snapshot = ""
     for size in sizes {
-      pictures += "== \(size.width)x\(size.height)\n" + text(try draw(size, Theme()))
+      snapshot += "== \(size.width)x\(size.height)\n" + text(try draw(size, Theme()))
     }
-    pictures += "== colours\n" + styles(try draw(sizes[0], Theme()))
-    try check(pictures, "\(name).txt", sourceLocation: sourceLocation)
+    snapshot += "== colours\n" + styles(try draw(sizes[0], Theme()))
+    try check(snapshot, "\(name).txt", sourceLocation: sourceLocation)
     for size in sizes + (sizes[0] == Size(80, 24) ? [Size(200, 60)] : []) {
-      let plain = try draw(size, Theme(.mono, glyphs: .ascii))
+      let asciiCanvas = try draw(size, Theme(.mono, glyphs: .ascii))
       #expect(
-        plain.cells.allSatisfy { $0.scalar.isASCII && $0.style.foreground == -1 },
+        asciiCanvas.cells.allSatisfy { $0.scalar.isASCII && $0.style.foreground == -1 },
         "\(name) at \(size.width)x\(size.height)", sourceLocation: sourceLocation)
     }
   }
 
-  /// The rows as text, blanks at their ends left out.
+  /// Returns the canvas as text, without trailing spaces.
   static func text(_ canvas: Canvas) -> String {
     canvas.rows.map { row in
       var row = Substring(row)
@@ -49,29 +49,30 @@ enum Golden {
     }.joined()
   }
 
-  /// A letter for the style of each cell, `.` where it is plain, and what the letters stand for.
+  /// Returns a grid with a letter for each cell's style (`.` for plain), followed by a legend.
   static func styles(_ canvas: Canvas) -> String {
     let letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789".map(String.init)
     var names: [Style: String] = [.plain: "."]
-    var order: [Style] = []
+    var legendStyles: [Style] = []
     var grid = ""
     for y in 0..<canvas.size.height {
       for x in 0..<canvas.size.width {
         let cell = canvas[Point(x, y)]
-        // Blanks show no foreground: naming their style would only make noise.
-        let isShown = cell.scalar != " " || cell.style.attributes.contains(.reverse)
-        let style = isShown ? cell.style : .plain
+        // A space has no visible foreground, so its style would only add noise.
+        let isVisible = cell.scalar != " " || cell.style.attributes.contains(.reverse)
+        let style = isVisible ? cell.style : .plain
         if names[style] == nil {
-          names[style] = letters[order.count % letters.count]
-          order.append(style)
+          names[style] = letters[legendStyles.count % letters.count]
+          legendStyles.append(style)
         }
         grid += names[style] ?? "?"
       }
       while grid.hasSuffix(".") { grid.removeLast() }
       grid += "\n"
     }
-    return grid + order.map { "\(names[$0] ?? "?") = \(describe($0))\n" }.joined()
+    return grid + legendStyles.map { "\(names[$0] ?? "?") = \(describe($0))\n" }.joined()
   }
+
   private static func describe(_ style: Style) -> String {
     var words = [style.foreground < 0 ? "default" : String(style.foreground)]
     if style.background >= 0 { words.append("on \(style.background)") }

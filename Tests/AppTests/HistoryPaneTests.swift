@@ -9,8 +9,9 @@ import Wording
 @testable import App
 @testable import Views
 
+/// The history pane and its linearizability verdict.
 @Suite struct HistoryPaneTests {
-  /// A read that misses a write which was acknowledged before it, in a run.
+  /// A run with a stale read: it misses a write that was acknowledged before the read started.
   private func session(until seconds: Int64) throws -> Session {
     let schema = try Catalog.netsplit.entry(named: "heartbeat-failover").schema
     let roster = Roster(nodes: schema.description.nodes, clients: schema.description.clients)
@@ -36,7 +37,7 @@ import Wording
     return canvas
   }
 
-  @Test func aHistoryWithoutAnOrderSaysWhyAndWhereItGetsStuck() throws {
+  @Test func `a nonlinearizable history shows why, and where the search got stuck`() throws {
     let session = try session(until: 6)
     let world = session.world
     var checks = HistoryChecks()
@@ -46,7 +47,7 @@ import Wording
     }
   }
 
-  @Test func lookingBackForgetsWhatHasNotHappenedYet() throws {
+  @Test func `seeking backward ignores operations that haven't happened yet`() throws {
     var session = try session(until: 6)
     var checks = HistoryChecks()
     checks.follow(session)
@@ -60,32 +61,36 @@ import Wording
     #expect(checks.verdict == "not linearizable")
   }
 
-  @Test func `a step back finds what a first look finds, and does not look at everything again`() throws {
+  @Test func `after a step back, the incremental check matches a full check without rereading the history`()
+    throws
+  {
     let watch = Watch()
     let system = WatchedWorld.entry(try Catalog.netsplit.entry(named: "heartbeat-failover"), watch)
     var play = Play.free(system)
     for number in 0..<24 {
       let client = number % 2 == 0 ? "west" : "east"
-      // Two operations have no answer when the run ends.
+      // Leave the last two operations pending when the run ends.
       if number == 22 { _ = play.run(line: "partition n1 n2 n3 | west east") }
       _ = play.run(line: "op \(client) \(number % 3 == 0 ? "read cart" : "write cart book\(number)")")
       play.session.advance(by: .milliseconds(100))
     }
     var session = play.session
     var checks = HistoryChecks()
-    func reads(_ act: () -> Void) -> Int {
-      let before = watch.reads
-      act()
-      return watch.reads - before
+    func reads(_ body: () -> Void) -> Int {
+      let readsBefore = watch.reads
+      body()
+      return watch.reads - readsBefore
     }
-    let first = reads { checks.follow(session) }
-    for back in 1...8 {
-      session.seek(to: play.session.end - .milliseconds(70 * back))
-      let again = reads { checks.follow(session) }
-      var fresh = HistoryChecks()
-      fresh.follow(session)
-      #expect(checks.verdict == fresh.verdict && checks.broken?.stuck == fresh.broken?.stuck)
-      #expect(again * 3 < first, "\(back) steps back, \(again) of \(first) are read")
+    let initialReads = reads { checks.follow(session) }
+    for steps in 1...8 {
+      session.seek(to: play.session.end - .milliseconds(70 * steps))
+      let incrementalReads = reads { checks.follow(session) }
+      var freshChecks = HistoryChecks()
+      freshChecks.follow(session)
+      #expect(checks.verdict == freshChecks.verdict && checks.broken?.stuck == freshChecks.broken?.stuck)
+      #expect(
+        incrementalReads * 3 < initialReads,
+        "\(steps) steps back: \(incrementalReads) reads, vs. \(initialReads) at first")
     }
   }
 }

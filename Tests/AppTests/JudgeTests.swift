@@ -7,16 +7,16 @@ import TUI
 @testable import App
 @testable import Views
 
-/// With keys alone, the learner says in which order operations took effect, and draws a snapshot.
+/// Exercises in which the learner uses the keyboard to put operations in order or to draw a snapshot.
 @Suite struct JudgeTests {
   private static let lesson = "04-replication-and-consistency/20-linearizability"
   private func press(_ keys: [Key], _ play: inout Play) { for key in keys { _ = play.update(key) } }
   private func marks(_ play: Play) -> [Bool] { play.lesson?.marks(in: play.session).map(\.holds) ?? [] }
 
-  @Test func `arrows and Enter number the operations, and the right order reaches the goal`() throws {
+  @Test func `the arrows and Enter number the operations, and a valid order reaches the goal`() throws {
     var play = try LessonPagesTests.play(Self.lesson, step: "one") { _ in true }
     #expect(play.workspace.focus == .history && Golden.text(play.drawn()).contains("you judge"))
-    // b, a, c, d
+    // Number the operations in the order b, a, c, d.
     press([.down, .down, .enter], &play)
     #expect(play.status == "Step 1 is b, so dose is 10. a, c, d have no number yet.")
     press([.up, .enter, .down, .down, .enter, .down], &play)
@@ -25,25 +25,26 @@ import TUI
     #expect(screen.contains("2.  a kim  write dose 5  then 5") && screen.contains("·   d lee"), "\(screen)")
     press([.enter], &play)
     #expect(marks(play) == [true] && play.status.hasPrefix("Right: "), "\(play.status)")
-    // Enter goes on now.
+    // With the goal reached, Enter advances the lesson.
     press([.enter], &play)
     #expect(play.lesson?.goal == nil && play.lesson?.page.task == .read)
   }
 
-  @Test func `a number is taken back by z, by Enter on it, and all of them by Esc`() throws {
+  @Test func `z removes the last number, Enter removes the selected one, and Esc clears them all`() throws {
     var play = try LessonPagesTests.play(Self.lesson, step: "one") { _ in true }
-    func given() -> [Int]? { play[HistoryPanel.self].exercise.order }
+    func order() -> [Int]? { play[HistoryPanel.self].exercise.order }
     press([.down, .enter, .down, .enter, .down, .enter], &play)
-    #expect(given() == [0, 1, 2])
+    #expect(order() == [0, 1, 2])
     press([.character("z")], &play)
-    #expect(given() == [0, 1])
+    #expect(order() == [0, 1])
     press([.up, .up, .enter], &play)
-    #expect(given() == [1], "the others move up")
+    #expect(order() == [1], "the remaining operations are renumbered")
     press([.escape], &play)
-    #expect(given() == nil && play.workspace.stage == .history)
+    #expect(order() == nil && play.workspace.stage == .history)
   }
 
-  @Test func `a wrong order is told by the read or by the pair that breaks it`() throws {
+  @Test func `an invalid order is explained by the read or the pair of operations that rules it out`() throws
+  {
     var play = try LessonPagesTests.play(Self.lesson, step: "one") { _ in true }
     _ = play.run(line: "order a b c d")
     #expect(play.status == "No: c would read 10 there, but it got 5.")
@@ -55,14 +56,14 @@ import TUI
     #expect(play.status == "The operations are labeled a to d here." && marks(play) == [false])
   }
 
-  @Test func `the program keeps its verdict until the learner's own is right`() throws {
+  @Test func `the checker's verdict is hidden until the learner answers correctly`() throws {
     var play = try LessonPagesTests.play(Self.lesson, step: "three") { $0.goal != nil }
     #expect(!Golden.text(play.drawn()).contains("linearizable"))
     press([.up, .down, .down, .down, .character("!")], &play)
     #expect(marks(play) == [true] && Golden.text(play.drawn()).contains("not linearizable"), "\(play.status)")
   }
 
-  @Test func `in free play, O lets the learner judge, and Esc the program again`() throws {
+  @Test func `in free play, O starts the ordering exercise and Esc ends it`() throws {
     var play = try Play.free("register-3")
     for line in ["op west write x 1", "seek 1s", "op east read x", "seek 2s", "view history"] {
       _ = play.run(line: line)
@@ -79,7 +80,7 @@ import TUI
 
   private static let money = "02-time-and-ordering/13-distributed-snapshots"
 
-  @Test func `Enter draws the line behind an event, and says what it counts`() throws {
+  @Test func `Enter draws a cut after an event and reports the snapshot's total`() throws {
     var play = try LessonPagesTests.play(Self.money, step: "draw") { $0.goal != nil }
     #expect(play.workspace.focus == .spaceTime)
     press([.left, .enter], &play)
@@ -96,9 +97,9 @@ import TUI
     ("snapshot oslo 1 bern 1 rome 900", "rome has no event 900 yet."),
     ("snapshot oslo 1 bern 1 paris 1", "No node is called \"paris\""),
   ])
-  func `a snapshot that cannot be drawn says what is missing`(_ line: String, _ answer: String) throws {
+  func `an invalid snapshot command says what's missing`(_ line: String, _ expectedStatus: String) throws {
     var play = try LessonPagesTests.play(Self.money, step: "draw") { $0.goal != nil }
     _ = play.run(line: line)
-    #expect(play.status.hasPrefix(answer), "\(play.status)")
+    #expect(play.status.hasPrefix(expectedStatus), "\(play.status)")
   }
 }

@@ -8,10 +8,10 @@ import Testing
 @testable import Views
 @testable import Engine
 
-/// Random keys from states in which lists are empty or about to shrink.
+/// Presses random keys in states where lists are empty or about to shrink.
 ///
-/// Random keys soon repair such a state, so the storm comes in short bursts that each start from it afresh.
-/// If one traps, the last test case that started names the system and the state. To repeat it:
+/// Random keys quickly leave such a state, so they come in short bursts that each start from it again. After
+/// a crash, the last test case that started names the system and the state. To reproduce it, run
 /// `NETSPLIT_SWEEP=1 swift test --filter KeyStorm`.
 @Suite(.serialized) struct KeyStormTests {
   enum State: CaseIterable {
@@ -24,6 +24,7 @@ import Testing
     (isSweep ? State.allCases : [State.allCases[index % State.allCases.count]]).map { (system, $0) }
   }
 
+  /// Inputs that open or focus a list. Each burst starts with one.
   private static let openers = [
     "i", "a", "m", "K", "e", "R", "p", "?", "ctrl-p", "t", "y", "V", ":view charts", ":view runs",
     ":view tape", ":view gantt", ":view bars", ":view matrix", ":view curve", ":view settings", ":view logs",
@@ -33,17 +34,18 @@ import Testing
     "down", "down", "up", "up", "left", "right", "enter", "pgup", "pgdn", "home", "end", "1", "9", "y", "S",
     "O", "F", "tab", "Z",
   ]
+  /// Inputs that can make the open list shorter.
   private static let shrinkers = ["g", "<", ",", "z", "0", "[", "V", "C", "d", ":seek start", ":reset step"]
   private static let sizes = [Size(80, 24), Size(80, 24), Size(40, 12), Size(160, 45)]
 
   @Test(.long, arguments: cases)
-  func `no key traps in a hostile state`(_ system: String, _ state: State) throws {
-    let start = try Self.play(system, in: state)
+  func `no key crashes the app in an edge-case state`(_ system: String, _ state: State) throws {
+    let initialPlay = try Self.play(system, in: state)
     let seed = try #require(Self.systems.firstIndex(of: system))
     var random = Splitmix(UInt64(seed))
     let openers = isSweep ? Self.openers : [Self.openers[seed % Self.openers.count]]
     for opener in openers {
-      var play = start
+      var play = initialPlay
       play.size = Self.sizes[random.next(Self.sizes.count)]
       let inputs = [opener] + Self.burst(for: play, &random)
       for input in inputs {
@@ -54,17 +56,17 @@ import Testing
     }
   }
 
-  /// Moves in whatever is open, shrinks it, moves again, and ends with any keys at all.
+  /// Returns inputs that move around in the open list, shrink it, move again, and end with arbitrary keys.
   private static func burst(for play: Play, _ random: inout Splitmix) -> [String] {
-    func draw(_ count: Int, from inputs: [String]) -> [String] {
+    func pick(_ count: Int, from inputs: [String]) -> [String] {
       (0..<count).map { _ in inputs[random.next(inputs.count)] }
     }
-    let fewerNodes = play.world.parameters.filter(\.isNodeCount).map {
+    let nodeCountCommands = play.world.parameters.filter(\.isNodeCount).map {
       ":set \($0.name) \($0.limits?.lowerBound ?? 1)"
     }
-    let anyKey = CommandTable.rows.flatMap(\.keys).map(\.description)
-    return draw(4, from: moves) + draw(1, from: shrinkers + fewerNodes) + draw(3, from: moves)
-      + draw(isSweep ? 8 : 2, from: anyKey)
+    let boundKeys = CommandTable.rows.flatMap(\.keys).map(\.description)
+    return pick(4, from: moves) + pick(1, from: shrinkers + nodeCountCommands) + pick(3, from: moves)
+      + pick(isSweep ? 8 : 2, from: boundKeys)
   }
 
   /// Sends a key by its name, or a command that starts with a colon.
@@ -73,7 +75,7 @@ import Testing
       _ = play.update(key)
     } else {
       try #require(input.hasPrefix(":"))
-      // Like a person, close any dialog before typing.
+      // Close any dialog before typing, as a user would.
       if play.overlay != nil || play.painting != nil { _ = play.update(.escape) }
       _ = play.run(line: String(input.dropFirst()))
     }
@@ -82,8 +84,8 @@ import Testing
 
   private static func play(_ name: String, in state: State) throws -> Play {
     let system = try Catalog.netsplit.entry(named: name)
-    let card = system.schema.description
-    let roster = Roster(nodes: card.nodes, clients: state == .noClients ? [] : card.clients)
+    let description = system.schema.description
+    let roster = Roster(nodes: description.nodes, clients: state == .noClients ? [] : description.clients)
     var session = Session(Scenario(system: system, seed: 1, roster: roster))
     func submit(_ lines: [String]) throws {
       for line in lines { try session.submit(try session.text.parse(line)) }
@@ -101,7 +103,7 @@ import Testing
       try #require(!session.world.hasFlights)
     case .longLists:
       _ = session.advance(to: .zero + .seconds(1), mostEvents: 300)
-      try submit(card.examples.map { "op \(roster.clients.first?.name ?? roster.names[0]) \($0)" })
+      try submit(description.examples.map { "op \(roster.clients.first?.name ?? roster.names[0]) \($0)" })
       _ = session.advance(to: .zero + .seconds(2), mostEvents: 100)
       session.bookmark("earlier")
     }

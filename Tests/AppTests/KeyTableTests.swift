@@ -10,7 +10,7 @@ import Testing
 @testable import App
 @testable import Views
 
-/// The one table of keys holds what README and the screen say of it.
+/// The command table is consistent, and agrees with the README, the help and the lessons.
 @Suite struct KeyTableTests {
   @Test func `no two rows share a key for the same panel`() {
     let panels: [PanelID?] = [nil] + PanelID.allCases
@@ -25,7 +25,7 @@ import Testing
     }
   }
 
-  @Test func `every row has a title, and keys that are read back from their text or a line`() {
+  @Test func `every row has a title and a key or command, and its key names round-trip`() {
     for row in CommandTable.rows {
       #expect(!row.title.isEmpty && !(row.keys.isEmpty && row.command.isEmpty), "\(row.action)")
       for key in row.keys { #expect(Key(key.description) == key) }
@@ -33,38 +33,40 @@ import Testing
   }
 
   @Test func `every command has a row with help`() {
-    let helped = Set(CommandTable.rows.compactMap { $0.command.split(separator: " ").first.map(String.init) })
+    let documentedNames = Set(
+      CommandTable.rows.compactMap { $0.command.split(separator: " ").first.map(String.init) })
     for name in CommandText.names + ViewCommand.names {
-      #expect(helped.contains(name), ":\(name) has no row in the table")
+      #expect(documentedNames.contains(name), ":\(name) has no row in the table")
     }
     let words = CommandTable.rows.map { $0.command.split(separator: " ").map(String.init) }
     let settings = Set(words.filter { $0.first == "set" }.map { $0[1] })
     for name in Setting.names { #expect(settings.contains(name), ":set \(name) has no row in the table") }
   }
 
-  @Test func `every key that help tells of the course does something there`() throws {
-    let idle = "Use the arrow keys to choose, Enter to open, and q to quit."
+  @Test func `every key in the menu's help does something`() throws {
+    let unknownKeyStatus = "Use the arrow keys to choose, Enter to open, and q to quit."
     for name in Menu.keyTable.flatMap({ $0.keys.split(separator: " ") }) {
       var menu = Menu(sections: [], status: "")
       let requests = menu.update(try #require(Key(String(name)), "\(name)"))
-      #expect(menu.status != idle || !requests.isEmpty, "\(name)")
+      #expect(menu.status != unknownKeyStatus || !requests.isEmpty, "\(name)")
     }
   }
 
-  @Test func `help tells every sign that the timeline draws of a command`() {
-    let told = TimelinePane.signTable.map(\.sign).joined(separator: " ").split(separator: " ")
+  @Test func `the help explains every command symbol on the timeline`() {
+    let documentedSymbols = TimelinePane.signTable.map(\.sign).joined(separator: " ").split(separator: " ")
     for name in CommandText.names where name != "op" {
-      let sign = TimelinePanel.sign(of: .command(name)).scalar
-      #expect(told.contains(Substring(String(Character(sign)))), "\(name) is drawn as \(sign)")
+      let symbol = TimelinePanel.sign(of: .command(name)).scalar
+      #expect(
+        documentedSymbols.contains(Substring(String(Character(symbol)))), "\(name) is drawn as \(symbol)")
     }
   }
 
-  /// A world in which the examples of the table make sense.
+  /// A parser whose roster has the nodes that the table's examples mention.
   private static let fitting = CommandText(
     roster: Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "user", near: "n1")]))
 
   @Test(arguments: CommandTable.rows.map(\.command).filter { !$0.isEmpty })
-  func `the command of every row is one`(_ line: String) throws {
+  func `every row's example command parses`(_ line: String) throws {
     if let command = try ViewCommand.parse(line) {
       #expect(try ViewCommand.parse(command.text) == command)
     } else {
@@ -83,7 +85,7 @@ import Testing
     "set stamps vector", "label before", "scale finer", "scale coarser", "scale usual",
     "label concurrent", "label n1 3 n2 5 before", "answer 2",
   ])
-  func `what a command for the view prints is read as the same`(_ line: String) throws {
+  func `view commands round-trip through their text`(_ line: String) throws {
     let command = try #require(try ViewCommand.parse(line))
     #expect(command.text == line)
     #expect(try ViewCommand.parse(command.text) == command)
@@ -92,27 +94,26 @@ import Testing
   @Test(arguments: [
     "speed 3", "seek", "seek sideways", "mark", "answer", "answer 0 sure 1", "answer 2 sure 4",
     "replay a as b with", "reset", "set glyphs round", "set theme pink", "play now", "bookmark", "view",
-    "view round", "set stamps round",
-    "view cluster turned", "label", "label beside",
+    "view round", "set stamps round", "view cluster turned", "label", "label beside",
     "label n1 3 n2 5 beside", "label n1 before", "label n1 0 n2 5 before",
   ])
-  func `a wrong command for the view is refused with its place`(_ line: String) throws {
+  func `an invalid view command is rejected with a column`(_ line: String) throws {
     let problem = #expect(throws: Diagnostic.self) { try ViewCommand.parse(line) }
     #expect((1...line.count + 2).contains(problem?.column ?? 0))
   }
 
-  @Test func `every key of README is in the table`() throws {
+  @Test func `every key in the README is in the table`() throws {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()
     let text = try String(contentsOf: root.appending(path: "README.md"), encoding: .utf8)
     let rows = text.split(separator: "\n").drop { !$0.hasPrefix("| keys ") }.dropFirst(2)
       .prefix { $0.hasPrefix("|") }
-    let named = rows.flatMap { row -> [String] in
+    let keyNames = rows.flatMap { row -> [String] in
       let cell = row.split(separator: "|")[0]
       return cell.matches(of: #/`([^`]+)`/#).map { String($0.output.1) }
     }
-    #expect(named.count >= 10)
-    for name in named {
+    #expect(keyNames.count >= 10)
+    for name in keyNames {
       let key = try #require(Key(name), "README names the key \(name)")
       #expect(CommandTable.action(for: key, in: .diagram) != nil, "README names the key \(name)")
     }
@@ -136,27 +137,27 @@ import Testing
     }
   }
 
-  @Test func `every key that a lesson asks for is in the table`() throws {
+  @Test func `every key that a lesson mentions is in the table`() throws {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()
     let lessons = try #require(
       FileManager.default.enumerator(at: root.appending(path: "lessons"), includingPropertiesForKeys: nil))
     let mention = #/(?:[Pp]ress `?|<kbd>)([!-_a-~]|[Ee]nter|[Tt]ab|[Ee]sc|[Ss]pace)(?!\w)/#
-    var named: [String] = []
+    var keyNames: [String] = []
     for case let file as URL in lessons where file.pathExtension == "md" {
       let text = try String(contentsOf: file, encoding: .utf8)
-      named += text.matches(of: mention).map { String($0.output.1) }
+      keyNames += text.matches(of: mention).map { String($0.output.1) }
     }
-    #expect(named.count >= 10)
-    for name in named {
+    #expect(keyNames.count >= 10)
+    for name in keyNames {
       let key = try #require(Key(name), "the key \(name)")
-      let places = PanelID.allCases.filter { CommandTable.action(for: key, in: $0) != nil }
-      #expect(!places.isEmpty, "nothing is done by \(name)")
+      let panels = PanelID.allCases.filter { CommandTable.action(for: key, in: $0) != nil }
+      #expect(!panels.isEmpty, "\(name) isn't bound in any panel")
     }
   }
 }
 
-/// Every key on every page of every lesson.
+/// Presses every key on every page of a few representative lessons.
 @Suite struct KeysOnPagesTests {
   static let lessons = [
     "01-networks-and-messages/01-what-is-a-distributed-system",
@@ -164,11 +165,13 @@ import Testing
   ]
   static let size = Size(140, 40)
   static let others: [Key] = [.home, .end, .delete, .f(5), .f(12), .control("x"), .character("E")]
+
   static var keys: [Key] {
-    CommandTable.rows.flatMap(\.keys) + (1...9).map { Key.character(Unicode.Scalar($0 + 48)!) } + others
+    CommandTable.rows.flatMap(\.keys) + (1...9).map { Key.character(Unicode.Scalar(UInt8(ascii: "0") + $0)) }
+      + others
   }
 
-  /// The lesson at each of its pages, as somebody comes to it who goes on with Enter only.
+  /// Returns the state at each page of a lesson, as reached by answering its questions and pressing Enter.
   static func pages(_ path: String) throws -> [Play] {
     let lesson = try TextScenes.lesson(path)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
@@ -176,40 +179,40 @@ import Testing
     for step in lesson.steps.dropFirst() {
       play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: step.id)
       pages.append(play)
-      var place = (play.lesson?.stepIndex, play.lesson?.pageIndex)
+      var position = (play.lesson?.stepIndex, play.lesson?.pageIndex)
       for _ in 0..<12 {
         if play.lesson?.isQuestionOpen == true {
           for key in ["1", "2"] { _ = play.update(.character(Unicode.Scalar(key)!)) }
         }
         _ = play.update(.enter)
         guard play.lesson?.step.id == step.id else { break }
-        let new = (play.lesson?.stepIndex, play.lesson?.pageIndex)
-        if new != place { pages.append(play) }
-        place = new
+        let newPosition = (play.lesson?.stepIndex, play.lesson?.pageIndex)
+        if newPosition != position { pages.append(play) }
+        position = newPosition
       }
     }
     return pages
   }
 
   @Test(.long, arguments: lessons)
-  func `every key does something or says why not, and traps nowhere`(_ path: String) throws {
+  func `every key has an effect or explains why not, and none crashes`(_ path: String) throws {
     let pages = try Self.pages(path)
     #expect(pages.count >= 7)
     for page in pages {
-      let seen = Self.seen(page)
+      let originalScreen = Self.seen(page)
       for key in Self.keys {
         var play = page
         play.status = ""
         play.size = Self.size
         let requests = play.update(key)
-        let isAnswered = !play.status.isEmpty || !requests.isEmpty || Self.seen(play) != seen
-        #expect(isAnswered, "\(key) on \(page.lesson?.step.id ?? "") \(page.lesson?.pageIndex ?? 0)")
+        let hasEffect = !play.status.isEmpty || !requests.isEmpty || Self.seen(play) != originalScreen
+        #expect(hasEffect, "\(key) on \(page.lesson?.step.id ?? "") \(page.lesson?.pageIndex ?? 0)")
         for next in [Key.enter, .character("1"), .escape, .character("z")] { _ = play.update(next) }
       }
     }
   }
 
-  /// What a frame shows, but for the line that says what happened.
+  /// Draws the screen with an empty status line.
   private static func seen(_ play: Play) -> Canvas {
     var play = play
     play.status = ""
@@ -238,7 +241,7 @@ import Testing
     }
   }
 
-  @Test func `a recording refuses to be changed by any key`() throws {
+  @Test func `no key can modify a recording`() throws {
     var session = Session(
       Scenario(
         system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,

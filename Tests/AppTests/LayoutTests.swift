@@ -5,17 +5,18 @@ import Testing
 @testable import App
 @testable import Views
 
+/// How the screen is divided among panels.
 @Suite struct LayoutTests {
   @Test(.long) func `panels are inside the screen and never overlap, at every size`() {
-    let sets: [Set<PanelID>] = [
+    let panelSets: [Set<PanelID>] = [
       [], [.lesson], [.spaceTime], [.spaceTime, .lesson, .history], [.history], [.lesson, .history, .chart],
     ]
-    let cases = sets.map { ($0, PanelID.diagram) } + sets.map { ($0.union([.chart]), .chart) }
+    let cases = panelSets.map { ($0, PanelID.diagram) } + panelSets.map { ($0.union([.chart]), .chart) }
     for width in 0...250 {
-      // Outside of a sweep each width gets every third height, and its neighbours get the others.
+      // Outside a sweep, each width gets every third height, and the neighboring widths cover the rest.
       for height in 0...80 where isSweep || (width + height) % 3 == 0 {
-        for (open, picture) in cases {
-          let layout = ScreenLayout(Size(width, height), open: open, stage: picture)
+        for (openPanels, stage) in cases {
+          let layout = ScreenLayout(Size(width, height), open: openPanels, stage: stage)
           let screen = Rect(layout.size)
           let rects = Array(layout.panels.values)
           var area = 0
@@ -30,22 +31,22 @@ import Testing
               return
             }
           }
-          // No room is left unused.
+          // The panels must cover the whole screen.
           if layout.complaint == nil {
-            #expect(area == width * height, "\(width)x\(height) \(open) \(picture)")
+            #expect(area == width * height, "\(width)x\(height) \(openPanels) \(stage)")
           }
         }
       }
     }
   }
 
-  @Test func `too small a screen says so with its size`() {
+  @Test func `a screen that's too small reports its size and the minimum`() {
     #expect(ScreenLayout(Size(39, 30)).complaint == "39x30 is too small: at least 40x12")
     #expect(ScreenLayout(Size(200, 11)).panels.isEmpty)
     #expect(ScreenLayout(Size(40, 12)).complaint == nil)
   }
 
-  @Test func `80x24 keeps title, diagram, lesson, tape, status and footer`() {
+  @Test func `80x24 fits the title, diagram, lesson, timeline, status line and footer`() {
     let layout = ScreenLayout(Size(80, 24), open: [.lesson])
     #expect(layout[.title] == Rect(x: 0, y: 0, width: 80, height: 1))
     #expect(layout[.diagram] == Rect(x: 0, y: 1, width: 80, height: 13))
@@ -56,7 +57,7 @@ import Testing
     #expect(ScreenLayout(Size(80, 24))[.diagram]?.height == 18)
   }
 
-  @Test func `100x30 is the picture of the mock-up`() {
+  @Test func `100x30 puts the lesson beside the diagram, with the events below`() {
     let layout = ScreenLayout(Size(100, 30), open: [.lesson])
     #expect(layout[.diagram] == Rect(x: 0, y: 1, width: 63, height: 19))
     #expect(layout[.lesson] == Rect(x: 63, y: 1, width: 37, height: 19))
@@ -64,11 +65,11 @@ import Testing
     #expect(layout[.timeline] == Rect(x: 0, y: 24, width: 100, height: 4))
   }
 
-  @Test func `charts in the cluster's place leave it theirs, and nothing else moves`() {
+  @Test func `moving the charts to the stage swaps them with the cluster and moves nothing else`() {
     for size in [Size(140, 40), Size(200, 60), Size(300, 100)] {
-      for open: Set<PanelID> in [[.chart], [.chart, .history]] {
-        let before = ScreenLayout(size, open: open)
-        let after = ScreenLayout(size, open: open, focus: .chart, stage: .chart)
+      for openPanels: Set<PanelID> in [[.chart], [.chart, .history]] {
+        let before = ScreenLayout(size, open: openPanels)
+        let after = ScreenLayout(size, open: openPanels, focus: .chart, stage: .chart)
         #expect(after[.chart] == before[.diagram] && after[.diagram] == before[.chart])
         for panel in PanelID.allCases where panel != .chart && panel != .diagram {
           #expect(after[panel] == before[panel], "\(panel)")
@@ -77,7 +78,7 @@ import Testing
     }
   }
 
-  @Test func `a narrow screen and a zoom show one panel`() {
+  @Test func `a narrow screen and a zoomed screen each show a single panel`() {
     let narrow = ScreenLayout(Size(60, 20), open: [.lesson], focus: .lesson)
     #expect(narrow[.lesson] == Rect(x: 0, y: 1, width: 60, height: 15))
     #expect(narrow[.diagram] == nil)

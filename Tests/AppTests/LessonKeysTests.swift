@@ -7,24 +7,26 @@ import Testing
 @testable import App
 @testable import Views
 
-/// A learner who presses what the screen offers never loses the lesson, nor acts on what was not meant.
+/// The keys that the screen offers never strand the learner or act on the wrong target.
 @Suite struct LessonKeysTests {
   private static func play(
-    _ path: String, _ step: String, _ size: Size = Size(80, 24), where isThere: (LessonRun) -> Bool
+    _ path: String, _ step: String, _ size: Size = Size(80, 24), where isTarget: (LessonRun) -> Bool
   ) throws -> Play {
-    var play = try LessonPagesTests.play("01-networks-and-messages/\(path)", step: step, where: isThere)
+    var play = try LessonPagesTests.play("01-networks-and-messages/\(path)", step: step, where: isTarget)
     play.size = size
     return play
   }
+
   private static func press(_ keys: String, _ play: inout Play) {
     for key in keys.unicodeScalars { _ = play.update(.character(key)) }
   }
+
   private static func footer(_ play: Play) -> [String] { play.footer.map { "\($0.key) \($0.label)" } }
 
   // MARK: Questions
 
   @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(60, 20)])
-  func `Tab leaves an open question on the screen or says how to come back, and a number answers it`(
+  func `after Tab, a pending question stays visible or is pointed to, and a digit still answers it`(
     _ size: Size
   ) throws {
     var play = try Self.play("05-idempotency", "predict", size) { $0.isQuestionOpen }
@@ -36,20 +38,21 @@ import Testing
         #expect(play.status.contains("Question pending: 1-4 answer"), "\(play.status)")
       }
       if size.width >= 80 { #expect(play.layout[.lesson] != nil, "\(screen)") }
-      var answered = play
-      Self.press("2", &answered)
+      var afterAnswer = play
+      Self.press("2", &afterAnswer)
       #expect(
-        answered.lesson?.picked == 2 && answered.workspace.focus == .lesson,
+        afterAnswer.lesson?.picked == 2 && afterAnswer.workspace.focus == .lesson,
         "\(play.workspace.focus)\n\(screen)")
-      var back = play
-      _ = back.update(.escape)
+      var afterEscape = play
+      _ = afterEscape.update(.escape)
       #expect(
-        back.workspace.focus == back.context.home && back.layout[back.context.home] != nil,
-        "Esc leads back to the picture")
+        afterEscape.workspace.focus == afterEscape.context.home
+          && afterEscape.layout[afterEscape.context.home] != nil,
+        "Esc returns to the main view")
     }
   }
 
-  @Test func `how sure one is can be corrected without changing the answer`() throws {
+  @Test func `confidence can be adjusted without changing the answer`() throws {
     var play = try Self.play("05-idempotency", "predict") { $0.isQuestionOpen }
     Self.press("32", &play)
     #expect(play.lesson?.picked == 2 && play.lesson?.sure == nil, "a second number changes the answer")
@@ -58,10 +61,10 @@ import Testing
     _ = play.update(.left)
     #expect(play.lesson?.picked == 2 && play.lesson?.sure == 2)
     _ = play.update(.escape)
-    #expect(play.lesson?.picked == nil, "Esc picks another option")
+    #expect(play.lesson?.picked == nil, "Esc clears the selection")
   }
 
-  @Test func `nothing happens in a run before the learner has said what they expect`() throws {
+  @Test func `a run can't be changed until the learner has made a prediction`() throws {
     var play = try Self.play("01-what-is-a-distributed-system", "predict") { $0.isQuestionOpen }
     _ = play.run(line: "crash n2")
     #expect(play.world.condition(of: NodeID(1)) == .up)
@@ -69,7 +72,7 @@ import Testing
   }
 
   @Test
-  func `after a run that was watched the learner may play on with it, and the next page shows it whole`()
+  func `the learner can experiment after watching a run, and the next page restores it`()
     throws
   {
     var play = try Self.play("01-what-is-a-distributed-system", "see") { $0.runEnd != nil }
@@ -82,20 +85,20 @@ import Testing
     #expect(play.session.now == end && play.world.condition(of: NodeID(2)) == .up)
   }
 
-  @Test func `space behind a prediction goes on to the run that scores it`() throws {
+  @Test func `Space after a prediction plays the run that scores it`() throws {
     let path = "02-time-and-ordering/08-clock-skew"
     var play = try LessonPagesTests.play(path, step: "predict") { $0.isQuestionOpen }
     Self.press(" ", &play)
     #expect(!play.isPlaying && play.status == "Nothing to play yet. Make your prediction first.")
     Self.press("3", &play)
     _ = play.update(.enter)
-    #expect(Self.footer(play).first == "space play", "the page with the run follows by itself")
+    #expect(Self.footer(play).first == "space play", "the page with the run opens automatically")
     Self.press(" ", &play)
     #expect(play.isPlaying, "\(play.status)")
     #expect(play.lesson?.step.id == "see" && play.session.name == "skewed")
   }
 
-  @Test func `what was predicted stands on the page that shows it`() throws {
+  @Test func `the prediction is shown on the page that tests it`() throws {
     var play = try Self.play("05-idempotency", "predict") { $0.isQuestionOpen }
     Self.press("2", &play)
     _ = play.update(.enter)
@@ -103,9 +106,9 @@ import Testing
     #expect(play.drawn().rows.contains { $0.contains("YOU SAID") })
   }
 
-  // MARK: What is selected
+  // MARK: Selection
 
-  @Test func `a message that is gone leaves the node selected that was before it`() throws {
+  @Test func `dropping the selected message reselects the previous node`() throws {
     var play = try Self.play("03-timeouts", "worlds") { $0.goal != nil }
     let server = try #require(play.selection)
     _ = play.run(line: "seek 260ms")
@@ -124,7 +127,7 @@ import Testing
     #expect(play.selection == server)
   }
 
-  @Test func `a new page never begins with a client selected`() throws {
+  @Test func `a new page never starts with a client selected`() throws {
     var play = try Self.play("05-idempotency", "naive") { $0.goal != nil }
     Self.press("2", &play)
     #expect(play.selection == .node(NodeID(1)) && play.roster.isClient(NodeID(1)))
@@ -132,7 +135,7 @@ import Testing
     #expect(play.selection == .node(NodeID(0)))
   }
 
-  @Test func `the partition picker shows where a client's number moves it`() throws {
+  @Test func `the partition editor shows which side a client's number moves it to`() throws {
     var play = try LessonPagesTests.play("05-consensus/25-split-brain", step: "break") { $0.goal != nil }
     play.size = Size(80, 24)
     Self.press("p1", &play)
@@ -146,9 +149,10 @@ import Testing
 
   // MARK: Time
 
-  @Test func `nobody waits more than ten seconds before a picture that stands still`() throws {
+  @Test func `playback reaches the next event of interest within ten seconds`() throws {
     var play = try Self.play("05-idempotency", "naive") { $0.goal != nil }
-    func playOn() -> Int {
+    /// Plays until the next pause, and returns the real time that took in seconds.
+    func playUntilPaused() -> Int {
       Self.press(" ", &play)
       var frames = 0
       while play.isPlaying, frames < 30 * 60 {
@@ -157,29 +161,31 @@ import Testing
       }
       return frames / 30
     }
-    for _ in 0..<6 where play.world.flights.first?.name.from.index != 0 { _ = playOn() }
+    for _ in 0..<6 where play.world.flights.first?.name.from.index != 0 { _ = playUntilPaused() }
     Self.press("md", &play)
     let watches = try #require(play.lesson).step.watches
     let retry = try #require(watches.first { $0.label == "again" })
-    #expect(playOn() <= 10 && play.status.hasPrefix(retry.sentence), "\(play.status)")
+    #expect(playUntilPaused() <= 10 && play.status.hasPrefix(retry.sentence), "\(play.status)")
   }
 
   // MARK: Goals
 
-  @Test func `a goal that is not seen whole names the key that shows all of it`() throws {
+  @Test func `a goal that doesn't fit names the key that shows all of it`() throws {
     var play = try Self.play("03-timeouts", "worlds") { $0.goal != nil }
-    func isWhole() -> Bool {
+    func isGoalFullyVisible() -> Bool {
       let screen = Golden.text(play.drawn()).split(whereSeparator: { " │\n".contains($0) })
         .joined(separator: " ")
       return (play.lesson?.goal?.parts ?? []).allSatisfy { screen.contains($0.label) }
     }
-    #expect(!isWhole() && Golden.text(play.drawn()).contains("more: Tab"), "\(Golden.text(play.drawn()))")
+    #expect(
+      !isGoalFullyVisible() && Golden.text(play.drawn()).contains("more: Tab"), "\(Golden.text(play.drawn()))"
+    )
     _ = play.update(.tab)
-    #expect(isWhole() && play.maxLessonOffset == 0, "\(Golden.text(play.drawn()))")
+    #expect(isGoalFullyVisible() && play.maxLessonOffset == 0, "\(Golden.text(play.drawn()))")
     _ = play.update(.tab)
     #expect(play.layout[.diagram] != nil || play.workspace.focus != .lesson)
-    // So it is where hints are open.
+    // The same holds while hints are showing.
     Self.press("HH", &play)
-    #expect(isWhole(), "\(Golden.text(play.drawn()))")
+    #expect(isGoalFullyVisible(), "\(Golden.text(play.drawn()))")
   }
 }

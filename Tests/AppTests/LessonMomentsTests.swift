@@ -8,14 +8,15 @@ import Testing
 @testable import App
 @testable import Views
 
-/// The moment in which each lesson shows what it is about, as the learner sees it.
+/// The moment at which a lesson demonstrates its main point.
 struct LessonMoment: CustomTestStringConvertible, Sendable {
-  /// The file below `lessons`, without `.lesson.md`.
+  /// The path relative to `lessons`, without `.lesson.md`.
   let path: String
-  /// The step, and the run that it plays, begins or compares: that of a goal is its solution.
+  /// The ID of the step.
   let step: String
+  /// The name of the run that the step plays, starts or compares. For a goal, its solution is played.
   let run: String
-  /// A time as it is typed.
+  /// The simulated time, as typed after `:seek`.
   let time: String
 
   static let all = [
@@ -89,20 +90,21 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
   ]
 
   var testDescription: String { "\(path) \(step) \(run) \(time)" }
-  /// How to look at it.
+
+  /// Returns instructions for reaching this moment by hand.
   func way(to lesson: Lesson) -> String {
-    "to look at it: netsplit learn \(lesson.header.id) --step \(step), then to the run \(run), :seek \(time)"
+    "to see it: netsplit learn \(lesson.header.id) --step \(step), go to the run \(run), then :seek \(time)"
   }
 
-  /// The lesson gone through to the run, as somebody does who knows all answers, then to the time.
+  /// Takes the lesson up to the run, answering every question correctly, then seeks to `time`.
   func play(_ lesson: Lesson, _ size: Size) throws -> Play {
     var play = Play(LessonRun(lesson, isPreview: true), LessonRun.session(for: lesson), step: nil)
     play.size = size
     for _ in 0..<120 where !isThere(play) {
       switch play.lesson?.page.task {
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
-        let right = (question.options.firstIndex(where: \.isRight) ?? 0) + 1
-        _ = play.run(line: "answer \(right) sure 3")
+        let correctOption = (question.options.firstIndex(where: \.isRight) ?? 0) + 1
+        _ = play.run(line: "answer \(correctOption) sure 3")
       case .contrast where play.lesson?.runEnd == nil: _ = play.update(.character("R"))
       default: _ = play.update(.enter)
       }
@@ -112,6 +114,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
     try reach(lesson, &play)
     return play
   }
+
   private func isThere(_ play: Play) -> Bool {
     guard let lesson = play.lesson, lesson.step.id == step else { return false }
     return switch lesson.page.task {
@@ -120,31 +123,33 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
     default: lesson.page.allowed?.reset == run
     }
   }
-  /// A watch stops the run on its way, as it does for a learner, who plays on.
+
+  /// Seeks to `time`, applying the goal's solution on the way and resuming whenever a watch pauses the run.
   private func reach(_ lesson: Lesson, _ play: inout Play) throws {
     var reader = try TokenReader(time)
-    let goal = Instant.zero + (try reader.time())
-    func go(to time: Instant) {
+    let target = Instant.zero + (try reader.time())
+    func advance(to time: Instant) {
       for _ in 0..<10 where play.session.now < time {
         _ = play.run(line: "seek \((time - .zero).text)")
         play.finishWork()
       }
     }
-    if play.session.now > goal { _ = play.run(line: "seek \(time)") }
+    if play.session.now > target { _ = play.run(line: "seek \(time)") }
     let script = play.lesson?.goal?.id.flatMap(lesson.solution)?.script.commands ?? []
-    for timed in script where timed.position.instant <= goal {
-      go(to: timed.position.instant)
-      _ = play.run(line: play.text.print(timed.content))
+    for command in script where command.position.instant <= target {
+      advance(to: command.position.instant)
+      _ = play.run(line: play.text.print(command.content))
     }
-    go(to: goal)
-    #expect(play.session.now == goal, "\(testDescription): the run ends at \(play.session.now)")
+    advance(to: target)
+    #expect(play.session.now == target, "\(testDescription): the run ends at \(play.session.now)")
     while play.isReading { play.refreshPanels() }
   }
 }
 
+/// Compares the screen at each lesson's key moment with a golden file.
 @Suite struct LessonMomentsTests {
   @Test(.long, arguments: LessonMoment.all)
-  func `the key moment of a lesson looks as reviewed`(_ moment: LessonMoment) throws {
+  func `a lesson's key moment matches its golden file`(_ moment: LessonMoment) throws {
     let lesson = try TextScenes.lesson(moment.path)
     let play = try moment.play(lesson, Size(80, 24))
     try Golden.check(

@@ -8,28 +8,33 @@ import Wording
 @testable import App
 @testable import Views
 
-/// What a page says when it opens, and what its keys do before and after its run.
+/// What a lesson page shows when it opens, and what its keys do before and after its run.
 @Suite struct LessonPagesTests {
-  /// A lesson at a page of a step, as somebody comes to it who answers right and replays, or does not.
+  /// Takes a lesson up to the first page of `step` that satisfies `isTarget`, answering every question
+  /// correctly. Replays are skipped unless `replaying` is true.
   static func play(
-    _ path: String, step: String, replaying: Bool = true, where isThere: (LessonRun) -> Bool
+    _ path: String, step: String, replaying: Bool = true, where isTarget: (LessonRun) -> Bool
   ) throws -> Play {
     let lesson = try TextScenes.lesson(path)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
-    func isAt(_ run: LessonRun?) -> Bool { run.map { $0.step.id == step && isThere($0) } ?? false }
-    for _ in 0..<120 where !isAt(play.lesson) {
+    func hasArrived(_ run: LessonRun?) -> Bool {
+      guard let run else { return false }
+      return run.step.id == step && isTarget(run)
+    }
+    for _ in 0..<120 where !hasArrived(play.lesson) {
       switch play.lesson?.page.task {
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
-        let right = (question.options.firstIndex(where: \.isRight) ?? 0) + 1
-        _ = play.run(line: "answer \(right) sure 3")
+        let correctOption = (question.options.firstIndex(where: \.isRight) ?? 0) + 1
+        _ = play.run(line: "answer \(correctOption) sure 3")
       case .contrast where replaying && play.lesson?.stage == .open && play.lesson?.runEnd == nil:
         _ = play.update(.character("R"))
       default: _ = play.run(line: "next")
       }
     }
-    try #require(isAt(play.lesson))
+    try #require(hasArrived(play.lesson))
     return play
   }
+
   private static let noGlobalNow = "02-time-and-ordering/08-clock-skew"
 
   @Test func `a skipped replay is one Backspace away, and playing it then scores the prediction`() throws {
@@ -56,7 +61,7 @@ import Wording
     #expect(play.workspace.focus == .lesson)
   }
 
-  @Test func `space behind a prediction goes on to the replay that scores it, and plays it`() throws {
+  @Test func `Space after a prediction plays the replay that scores it`() throws {
     var play = try Self.play(Self.noGlobalNow, step: "rule") { $0.awaitsReplay }
     #expect(play.lesson?.awaitsReplay == true && !play.isPlaying)
     #expect(play.footer.first?.key == "R")
@@ -64,16 +69,16 @@ import Wording
     #expect(play.lesson?.isContrast == true && play.isPlaying && play.session.name == "versions")
   }
 
-  @Test func `R elsewhere says whether a replay comes or has been`() throws {
-    var early = try Self.play(Self.noGlobalNow, step: "act") { _ in true }
-    _ = early.update(.character("R"))
-    #expect(early.status == "R is used later in this lesson.")
-    var late = try Self.play(Self.noGlobalNow, step: "name") { _ in true }
-    _ = late.update(.character("R"))
-    #expect(late.status == "R is used on an earlier page: press Backspace to go back.")
+  @Test func `R on another page says whether the replay comes earlier or later`() throws {
+    var beforeReplay = try Self.play(Self.noGlobalNow, step: "act") { _ in true }
+    _ = beforeReplay.update(.character("R"))
+    #expect(beforeReplay.status == "R is used later in this lesson.")
+    var afterReplay = try Self.play(Self.noGlobalNow, step: "name") { _ in true }
+    _ = afterReplay.update(.character("R"))
+    #expect(afterReplay.status == "R is used on an earlier page: press Backspace to go back.")
   }
 
-  @Test func `a run that a lesson has ended is not played on, whichever key is pressed`() throws {
+  @Test func `no key plays past the end of a lesson's run`() throws {
     var play = try Self.play("02-time-and-ordering/10-happens-before", step: "label") {
       _ in true
     }
@@ -91,25 +96,26 @@ import Wording
     #expect(play.session.now == end && !play.isPlaying && play.status.hasPrefix("This run ends here"))
   }
 
-  @Test func `a page about a run begins again at that run, and z brings back what was said on it`() throws {
+  @Test func `0 clears the labels but keeps the run, and z restores them`() throws {
     var play = try Self.play("02-time-and-ordering/10-happens-before", step: "label") {
       _ in true
     }
     let end = play.session.now
-    func marks() -> [Bool] { play.lesson?.marks(in: play.session).map(\.holds) ?? [] }
+    func goalStates() -> [Bool] { play.lesson?.marks(in: play.session).map(\.holds) ?? [] }
     _ = play.run(line: "label p 3 q 2 before")
-    #expect(marks() == [true, false, false])
+    #expect(goalStates() == [true, false, false])
     _ = play.update(.character("0"))
-    #expect(play.session.now == end && marks() == [false, false, false])
+    #expect(play.session.now == end && goalStates() == [false, false, false])
     #expect(Golden.text(play.drawn()).contains("now \(clock(end))"))
     _ = play.update(.character("z"))
-    #expect(play.session.now == end && marks() == [true, false, false], "\(play.status)")
+    #expect(play.session.now == end && goalStates() == [true, false, false], "\(play.status)")
     _ = play.run(line: "label q 2 r 3 concurrent")
     _ = play.run(line: "label p 3 r 6 before")
     #expect(play.lesson?.stage == .done)
   }
 
-  @Test func `an answer names Lamport's numbers where they are shown, and events not asked for`() throws {
+  @Test func `feedback mentions Lamport timestamps only when shown, and points out unrelated events`() throws
+  {
     var play = try Self.play("02-time-and-ordering/10-happens-before", step: "label") {
       _ in true
     }
@@ -118,7 +124,7 @@ import Wording
     _ = play.run(line: "set stamps lamport")
     _ = play.run(line: "label q 2 r 3 before")
     #expect(play.status.contains("in Lamport time"))
-    // The timer that brings a send is in one dot with it.
+    // A timer and the send that it triggers are drawn as one dot.
     _ = play.run(line: "label p 2 q 2 before")
     #expect(play.status.hasPrefix("Right: ") && !play.status.contains("other events"), "\(play.status)")
     _ = play.run(line: "label p 4 q 2 concurrent")
@@ -126,60 +132,60 @@ import Wording
   }
 
   @Test(arguments: [Size(80, 24), Size(100, 30)])
-  func `the picture that a painted partition covers comes back`(_ size: Size) throws {
+  func `closing the partition editor restores the view that it replaced`(_ size: Size) throws {
     for (path, step) in [("10-happens-before", "act"), ("11-lamport-clocks", "act")] {
       var play = try Self.play("02-time-and-ordering/\(path)", step: step) { _ in true }
       play.size = size
       #expect(play.workspace.stage == .spaceTime)
       try SpaceTimeTests.press("p", &play)
       #expect(play.workspace.stage != .spaceTime && play.workspace.focus == .diagram)
-      var other = play
-      try SpaceTimeTests.press("escape", &other)
-      #expect(other.workspace.stage == .spaceTime && other.workspace.focus == .spaceTime)
+      var afterEscape = play
+      try SpaceTimeTests.press("escape", &afterEscape)
+      #expect(afterEscape.workspace.stage == .spaceTime && afterEscape.workspace.focus == .spaceTime)
       try SpaceTimeTests.press("1 enter", &play)
       #expect(play.workspace.stage == .spaceTime && play.session.branches.commands.count == 1)
     }
   }
 
-  @Test func `a line of the solution that is not run says so`() throws {
+  @Test func `dismissing a solution command reports that it was skipped`() throws {
     var play = try Self.play(Self.noGlobalNow, step: "act") { _ in true }
     try SpaceTimeTests.press("H H H", &play)
     guard case .prompt? = play.overlay else {
-      Issue.record("no line was handed out: \(play.status)")
+      Issue.record("the hint didn't open the prompt: \(play.status)")
       return
     }
     try SpaceTimeTests.press("escape", &play)
     #expect(play.overlay == nil && play.status == "Skipped. Press H for the next line of the solution.")
   }
 
-  @Test func `nothing is played before the first prediction`() throws {
+  @Test func `nothing plays before the first prediction`() throws {
     var play = try Self.play(Self.noGlobalNow, step: "predict") { _ in true }
     _ = play.update(.character(" "))
     #expect(!play.isPlaying && play.session.now == .zero)
   }
 
-  @Test func `what a page says of a run that is over stays while one looks back`() throws {
+  @Test func `the results quoted in the prose don't change when the learner seeks backward`() throws {
     let lesson = try TextScenes.lesson("01-networks-and-messages/01-what-is-a-distributed-system")
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: "see")
-    func said() -> [String] {
+    func prose() -> [String] {
       play.lesson.map { LessonView($0, session: play.session).prose } ?? []
     }
     _ = play.run(line: "next")
     _ = play.run(line: "seek 0s")
     _ = play.run(line: "next")
     try #require(play.lesson?.isQuestionOpen == true)
-    let words = said().joined(separator: " ")
-    #expect(words.contains("540 ms") && !words.contains("nothing yet"), "\(words)")
+    let text = prose().joined(separator: " ")
+    #expect(text.contains("540 ms") && !text.contains("nothing yet"), "\(text)")
     _ = play.run(line: "seek 1200ms")
-    #expect(said().joined(separator: " ") == words)
+    #expect(prose().joined(separator: " ") == text)
   }
 
-  @Test func `i asks only nodes that take part in the request`() throws {
+  @Test func `i offers requests only from nodes that can send them`() throws {
     var play = try Play.free("truetime")
     _ = play.run(line: "select X")
     play.chooseOperation()
     guard case .choice(let choice)? = play.overlay else {
-      Issue.record("nothing to choose")
+      Issue.record("the picker didn't open")
       return
     }
     #expect(!choice.rows.isEmpty && choice.rows.allSatisfy { $0.line.hasPrefix("op app ") })

@@ -16,13 +16,13 @@ import Testing
     play.size = Size(80, 24)
     try #require(play.lesson?.step.isRecap == true)
     let rect = try #require(play.layout[.lesson])
-    let end = play.maxLessonOffset
-    while play[LessonPanel.self].offset < end {
-      let before = play[LessonPanel.self].offset
+    let maxOffset = play.maxLessonOffset
+    while play[LessonPanel.self].offset < maxOffset {
+      let previousOffset = play[LessonPanel.self].offset
       _ = play.update(.enter)
-      let moved = play[LessonPanel.self].offset - before
-      try #require(moved > 0, "Enter doesn't scroll: \(play.status)")
-      #expect(moved <= rect.height - 2, "Enter skips rows")
+      let distance = play[LessonPanel.self].offset - previousOffset
+      try #require(distance > 0, "Enter doesn't scroll: \(play.status)")
+      #expect(distance <= rect.height - 2, "Enter skips rows")
     }
     let pane = try #require(LessonPane(in: play.context))
     let rows = pane.text(in: rect)

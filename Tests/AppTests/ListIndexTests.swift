@@ -5,6 +5,7 @@ import Testing
 @testable import App
 @testable import Views
 
+/// Index arithmetic for lists, including empty and very long ones.
 @Suite struct ListIndexTests {
   @Test func `an index is clamped to its list, even an empty one`() {
     #expect([-2, 0, 2, 7].map { $0.clamped(toLast: 2) } == [0, 0, 2, 2])
@@ -21,7 +22,7 @@ import Testing
     #expect(letters.indices.cycle(from: 8, by: 0) == 2)
   }
 
-  @Test func `an empty choice takes any key`() throws {
+  @Test func `an empty picker handles any key`() throws {
     var play = try Play.free("ping-stream")
     play.overlay = .choice(Choice(title: "Nothing", rows: []))
     for key in [Key.down, .up, .character("j"), .character("0"), .character("1"), .enter] {

@@ -9,9 +9,10 @@ import Testing
 @testable import App
 @testable import Views
 
-/// The columns of logs: what they show of any system that has logs, and where they stand.
+/// The logs panel, which shows each node's log as a column.
 @Suite struct LogsPanelTests {
-  /// n1 leads, and is cut off with n2. West's order is in these two logs, east's in the other three.
+  /// A Raft lesson in which the leader, n1, is partitioned off with n2. The write from west reaches only
+  /// those two logs, and the write from east reaches the other three.
   private static func lesson() throws -> Lesson {
     let text = """
       ---
@@ -48,6 +49,7 @@ import Testing
     let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     return try #require(lesson, "\(problems.map(\.message))")
   }
+
   private static func parted(_ size: Size, at time: String = "2s") throws -> Play {
     let lesson = try lesson()
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
@@ -55,24 +57,25 @@ import Testing
     _ = play.run(line: "seek \(time)")
     return play
   }
-  /// The panel as it is on the screen.
+
+  /// Returns the part of the screen that the logs panel occupies.
   private static func panel(_ play: Play) throws -> Canvas {
     play.drawn().part(try #require(play.layout[.logs]))
   }
 
-  @Test func `five logs stand side by side at 80x24, and each entry has its term and what it says`() throws {
+  @Test func `five logs fit side by side at 80x24, with each entry's term and contents`() throws {
     let rows = try Self.panel(Self.parted(Size(80, 24))).rows
     for node in ["n1 LEAD T1", "n2 FOLL T1", "n3 FOLL T2", "n4 LEAD T2", "n5 FOLL T2"] {
       #expect(rows[1].contains(node), "\(rows)")
     }
-    let second = try #require(rows.first { $0.contains("≠2") }, "at index 2 the logs are not the same")
+    let second = try #require(rows.first { $0.contains("≠2") }, "the logs diverge at index 2")
     #expect(second.count(of: "1:cart=book") == 2 && second.count(of: "2:-") == 3, "\(rows)")
     let third = try #require(rows.first { $0.contains(" 3 ") })
     #expect(third.count(of: "2:cart=lamp") == 3, "\(rows)")
     #expect(rows.last?.contains("west waits · east ok") == true, "\(rows)")
   }
 
-  @Test func `what a node knows to be committed is marked, and a cut stands between the columns`() throws {
+  @Test func `committed entries are marked, and the partition is drawn between the columns`() throws {
     let rows = try Self.panel(Self.parted(Size(80, 24))).rows
     let first = try #require(rows.first { $0.contains(" 1 ") })
     let second = try #require(rows.first { $0.contains("≠2") })
@@ -82,19 +85,19 @@ import Testing
     #expect(rows[1...].dropLast().allSatisfy { $0.count(of: "╳") == 1 }, "\(rows)")
   }
 
-  @Test func `an entry has the colour of its term`() throws {
+  @Test func `an entry has the color of its term`() throws {
     let canvas = try Self.panel(Self.parted(Size(80, 24)))
     let theme = Theme()
     let row = try #require(canvas.rows.firstIndex { $0.contains("≠2") })
     let text = canvas.rows[row].unicodeScalars.map(String.init)
     for term in [1, 2] {
-      let place = try #require(text.indices.dropLast().first { text[$0] + text[$0 + 1] == "\(term):" })
-      #expect(canvas[Point(place, row)].style == theme.palette.identity(term))
+      let column = try #require(text.indices.dropLast().first { text[$0] + text[$0 + 1] == "\(term):" })
+      #expect(canvas[Point(column, row)].style == theme.palette.identity(term))
     }
   }
 
   @Test(arguments: [Size(60, 20), Size(52, 16), Size(44, 12)])
-  func `where there is little room the terms stay`(_ size: Size) throws {
+  func `terms remain visible on a small screen`(_ size: Size) throws {
     var play = try Self.parted(size)
     _ = play.run(line: "view logs")
     let rows = try Self.panel(play).rows
@@ -103,17 +106,17 @@ import Testing
   }
 
   @Test(arguments: ["heartbeat-failover", "replicated-kv"])
-  func `a system without a table of entries shows the lists of its nodes`(_ system: String) throws {
+  func `a system without a table of entries shows each node's list instead`(_ system: String) throws {
     var play = try Play.free(system)
-    let example = play.world.schema.description.clients.first?.name ?? "n1"
-    for line in ["seek 1s", "op \(example) write cart book", "seek 2s", "view logs"] {
+    let client = play.world.schema.description.clients.first?.name ?? "n1"
+    for line in ["seek 1s", "op \(client) write cart book", "seek 2s", "view logs"] {
       _ = play.run(line: line)
     }
     let rows = try Self.panel(play).rows
     #expect(rows.contains { $0.count(of: "cart=book") == 3 }, "\(rows)")
   }
 
-  @Test func `in fog a node sees its own log alone`() throws {
+  @Test func `a node's view shows only its own log`() throws {
     var play = try Self.parted(Size(80, 24))
     _ = play.run(line: "node-view n1")
     let rows = try Self.panel(play).rows
@@ -121,7 +124,7 @@ import Testing
     #expect(!rows.contains { $0.contains("≠2") || $0.contains("╳") }, "\(rows)")
   }
 
-  @Test func `a lesson has them in the cluster's place at 80x24, and below it where there is room`() throws {
+  @Test func `logs replace the cluster at 80x24, and appear below it on a larger screen`() throws {
     var play = try Self.parted(Size(80, 24))
     #expect(play.layout[.diagram] == nil && play.layout[.logs] != nil)
     play.size = Size(100, 30)
@@ -131,12 +134,12 @@ import Testing
     play.size = Size(80, 24)
     #expect(play.layout[.diagram] == nil && play.workspace.focus == .logs)
     _ = play.update(.escape)
-    #expect(play.layout[.diagram] != nil && play.layout[.logs] == nil, "Esc leads to the cluster")
+    #expect(play.layout[.diagram] != nil && play.layout[.logs] == nil, "Esc shows the cluster")
     _ = play.update(.character("v"))
-    #expect(play.layout[.diagram] == nil && play.layout[.logs] != nil, "v leads back")
+    #expect(play.layout[.diagram] == nil && play.layout[.logs] != nil, "v returns to the logs")
   }
 
-  @Test func `the cluster comes for the painting of a cut, and the logs come back`() throws {
+  @Test func `the partition editor temporarily replaces the logs with the cluster`() throws {
     var play = try Self.parted(Size(80, 24), at: "500ms")
     _ = play.update(.character("p"))
     #expect(play.layout[.diagram] != nil && play.layout[.logs] == nil)
@@ -144,7 +147,7 @@ import Testing
     #expect(!play.world.sides.isEmpty && play.layout[.logs] != nil && play.layout[.diagram] == nil)
   }
 
-  @Test(.long) func `the last entries are seen first, and up scrolls to the others`() throws {
+  @Test(.long) func `the newest entries are shown first, and the up arrow scrolls to older ones`() throws {
     var play = try Play.free("raft", seed: 21)
     for number in 1...20 {
       for line in ["seek \(number)s", "op west write cart \(number)"] { _ = play.run(line: line) }
@@ -154,11 +157,12 @@ import Testing
     for _ in 0..<30 { _ = play.update(.up) }
     #expect(try Self.panel(play).rows.contains { $0.contains("cart=1 ") })
     _ = play.update(.down)
-    #expect(try !Self.panel(play).rows.contains { $0.contains(" 1 ") }, "it stopped at the first entry")
+    #expect(
+      try !Self.panel(play).rows.contains { $0.contains(" 1 ") }, "scrolling stopped at the first entry")
   }
 }
 
 extension String {
-  /// How often a text stands in it.
+  /// Returns the number of occurrences of `text`.
   fileprivate func count(of text: String) -> Int { ranges(of: text).count }
 }

@@ -7,9 +7,9 @@ import Testing
 @testable import App
 @testable import Views
 
-/// A panel that is nothing but a file and a line in the list of panels.
+/// The matrix panel, which shows any of a system's tables.
 @Suite struct MatrixPanelTests {
-  @Test func `any table of the system is shown in place of the cluster, and goes away with Esc`() throws {
+  @Test func `a table replaces the cluster until Esc is pressed`() throws {
     var play = try Play.free("heartbeat-failover", Size(100, 30))
     _ = play.run(line: "op west write cart \"book\"")
     _ = play.run(line: "seek 2s")
@@ -24,13 +24,13 @@ import Testing
     #expect(play.workspace.focus == .diagram && play.layout[.diagram] != nil && play.layout[.matrix] == nil)
   }
 
-  @Test func `a table that is not there is named, with the nearest one`() throws {
+  @Test func `a misspelled table name gets a suggestion`() throws {
     var play = try Play.free("ping-stream")
     _ = play.run(line: "view matrix nodse")
     #expect(play.status == "No table \"nodse\"; did you mean \"nodes\"?")
   }
 
-  @Test(arguments: PanelInfo.lessonNames) func `every panel that a lesson may name is there`(
+  @Test(arguments: PanelInfo.lessonNames) func `every panel name that a lesson can use exists`(
     _ name: String
   ) {
     #expect(PanelID(named: name) != nil)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import App
 
-/// A lesson that is done can be looked up.
+/// Reference cards, which summarize finished lessons.
 @Suite struct MenuCardTests {
   typealias Home = AppFlowTests.Home
 
@@ -18,9 +18,10 @@ import Testing
     app.resize(to: Size(80, 24))
     return app
   }
+
   private static func press(_ keys: [Key], _ app: inout App) { for key in keys { _ = app.update(key) } }
 
-  @Test func `r opens the card of a done lesson, which scrolls to its end and no further`() throws {
+  @Test func `r opens a finished lesson's card, which scrolls to its end and no further`() throws {
     let home = Home()
     var app = Self.app(home, done: ["what-is-a-distributed-system"])
     Self.press([.home, .character("r")], &app)
@@ -29,18 +30,18 @@ import Testing
     try Golden.check(Golden.text(app.frame(Size(140, 40))), "card-140x40.txt")
     _ = app.frame(Size(80, 24))
     Self.press(Array(repeating: .pageDown, count: 40), &app)
-    let end = try #require(app.menu.card).offset
-    #expect(end > 0)
+    let maxOffset = try #require(app.menu.card).offset
+    #expect(maxOffset > 0)
     Self.press([.down, .end], &app)
-    #expect(app.menu.card?.offset == end)
-    let last = try #require(app.menu.card?.card.paragraphs.last)
+    #expect(app.menu.card?.offset == maxOffset)
+    let lastParagraph = try #require(app.menu.card?.card.paragraphs.last)
     let screen = Golden.text(app.frame(Size(80, 24)))
-    #expect(screen.contains(String(last.prefix(40))) && screen.contains("▲ end"), "\(screen)")
+    #expect(screen.contains(String(lastParagraph.prefix(40))) && screen.contains("▲ end"), "\(screen)")
     Self.press([.home], &app)
     #expect(app.menu.card?.offset == 0)
     app.resize(to: Size(300, 100))
     Self.press([.end], &app)
-    #expect(app.menu.card?.offset == 0, "all of it is seen")
+    #expect(app.menu.card?.offset == 0, "the whole card fits")
     Self.press([.escape], &app)
     #expect(app.menu.card == nil)
     Self.press([.character("r"), .enter], &app)
@@ -51,7 +52,7 @@ import Testing
     #expect(play.lesson?.lesson.header.id == "what-is-a-distributed-system")
   }
 
-  @Test func `a lesson that is not done keeps its answers, and a system has no card`() {
+  @Test func `unfinished lessons and systems have no card`() {
     let home = Home()
     var app = Self.app(home, done: [])
     Self.press([.home, .character("r")], &app)
@@ -60,7 +61,7 @@ import Testing
     #expect(app.menu.card == nil && app.menu.status == "Only lessons have reference cards.")
   }
 
-  @Test(.long) func `cards of every size draw inside of the screen`() {
+  @Test(.long) func `a card can be drawn at any screen size`() {
     let home = Home()
     var app = Self.app(home, done: ["split-brain"])
     for index in app.menu.rows.indices where app.menu.rows[index].item == .lesson(id: "split-brain") {
@@ -76,11 +77,11 @@ import Testing
     }
   }
 
-  @Test func `a listener is told the card once the lesson is done`() throws {
+  @Test func `plain mode prints the card once the lesson is finished`() throws {
     let learner = try PlainLessonTests.learner(Home(), "what-is-a-distributed-system", step: "parts")
     #expect(learner.type("card") == ["Finish the lesson to see its reference card."])
     #expect(learner.takeLesson())
-    let told = learner.type("card")
-    #expect(told.contains("Questions") && told.contains("  100ms op user read greeting"), "\(told)")
+    let output = learner.type("card")
+    #expect(output.contains("Questions") && output.contains("  100ms op user read greeting"), "\(output)")
   }
 }

@@ -5,7 +5,7 @@ import Testing
 
 @testable import App
 
-/// People find what they look for by the words that books use.
+/// Finding lessons in the menu, by browsing or by searching for standard terms.
 @Suite struct MenuFindTests {
   private static func menu(finding text: String = "") -> Menu {
     var menu = AppFlowTests.Home().app().menu
@@ -32,54 +32,56 @@ import Testing
     #expect(menu.selected == 0)
   }
 
-  @Test func `a word of the screen is explained, and leads to its lesson`() throws {
+  @Test func `searching for an on-screen label finds its definition and its lesson`() throws {
     let menu = Self.menu(finding: "PRIM")
     let entry = try #require(Glossary.entry(of: "primary"))
     let row = try #require(menu.rows.first { $0.item == .word("primary", lesson: "primary-backup") })
     #expect(row.view.title == "primary" && row.view.details.first == entry.sentence)
   }
 
-  @Test func `Esc lists everything again, with the found lesson selected`() {
+  @Test func `Esc restores the full list and keeps the search result selected`() {
     var menu = Self.menu(finding: "TrueTime")
-    let found = menu.rows[menu.selected].item
+    let searchResult = menu.rows[menu.selected].item
     _ = menu.update(.escape)
-    #expect(menu.query == nil && menu.rows.count > 20 && menu.rows[menu.selected].item == found)
+    #expect(menu.query == nil && menu.rows.count > 20 && menu.rows[menu.selected].item == searchResult)
     menu = Self.menu(finding: "zebra")
     #expect(menu.rows.isEmpty && menu.status.contains("Nothing matches"))
   }
 
-  @Test func `only the chapter with the selected lesson is open, so that the course fits a small screen`() {
+  @Test func `chapters other than the selected one collapse to fit a small screen`() {
     var app = AppFlowTests.Home().app()
     let first = app.menu.sections[0]
     let second = app.menu.sections[1]
     let lesson = second.rows[1].view.title
-    let folded = app.frame(Size(80, 24)).rows
-    #expect(folded.contains { $0.contains(second.title) && $0.contains("0 of \(second.rows.count) done") })
-    #expect(!folded.contains { $0.contains(lesson) })
+    let rowsBeforeTab = app.frame(Size(80, 24)).rows
+    #expect(
+      rowsBeforeTab.contains { $0.contains(second.title) && $0.contains("0 of \(second.rows.count) done") })
+    #expect(!rowsBeforeTab.contains { $0.contains(lesson) })
     _ = app.update(.tab)
-    let open = app.frame(Size(80, 24)).rows
-    #expect(open.contains { $0.contains(lesson) })
-    #expect(open.contains { $0.contains(first.title) && $0.contains("0 of \(first.rows.count) done") })
+    let rowsAfterTab = app.frame(Size(80, 24)).rows
+    #expect(rowsAfterTab.contains { $0.contains(lesson) })
+    #expect(
+      rowsAfterTab.contains { $0.contains(first.title) && $0.contains("0 of \(first.rows.count) done") })
   }
 
   @Test func `no row of the menu is truncated at 80x24`() throws {
     var app = AppFlowTests.Home().app()
-    var seen: [String] = []
+    var drawnLines: [String] = []
     _ = app.update(.home)
     for row in app.menu.rows {
       let screen = app.frame(Size(80, 24)).rows
       let line = try #require(screen.first { $0.hasPrefix("│►") })
       #expect(line.contains(row.view.title) && !line.contains("…"), "\(line)")
       #expect(row.view.note.isEmpty || line.contains(row.view.note), "\(line)")
-      seen += screen
+      drawnLines += screen
       _ = app.update(.down)
     }
-    // Each chapter is folded on some of these screens.
+    // Every chapter is collapsed on at least one of these screens.
     for section in app.menu.sections where !section.topics.isEmpty {
       let heading = "\(section.title)  \(section.topics)"
       let tally = "0 of \(section.rows.count) done"
-      let isWhole = seen.contains { $0.contains(heading) && $0.contains(tally) }
-      #expect(isWhole, "\(heading)")
+      let isShownInFull = drawnLines.contains { $0.contains(heading) && $0.contains(tally) }
+      #expect(isShownInFull, "\(heading)")
     }
   }
 }

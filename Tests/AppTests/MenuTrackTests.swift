@@ -5,26 +5,27 @@ import Testing
 
 @testable import App
 
-/// Nothing is locked; a short way and what is good to know before are advice.
+/// The fast track and lesson prerequisites. Both are only advice: no lesson is ever locked.
 @Suite struct MenuTrackTests {
   typealias Home = AppFlowTests.Home
 
   private static func menu(_ home: Home) -> Menu { home.app().menu }
+
   private static func lessons(_ menu: Menu) -> [String] {
     menu.rows.compactMap { if case .lesson(let id) = $0.item { id } else { nil } }
   }
 
-  @Test func `f lists the fast track with its next lesson selected, and everything again`() {
+  @Test func `f toggles the fast track and selects its next lesson`() {
     let home = Home()
     var progress = Progress()
-    let finished = FastTrack.ids[0]
-    progress.finish(finished)
+    let finishedID = FastTrack.ids[0]
+    progress.finish(finishedID)
     _ = home.files.prepare()
     _ = home.files.progressFile.apply([.merge(progress)], known: Progress())
     var menu = Self.menu(home)
-    let all = Self.lessons(menu)
+    let allIDs = Self.lessons(menu)
     _ = menu.update(.character("f"))
-    #expect(Self.lessons(menu) == all.filter(FastTrack.ids.contains))
+    #expect(Self.lessons(menu) == allIDs.filter(FastTrack.ids.contains))
     #expect(!menu.rows.contains { if case .system = $0.item { true } else { false } })
     let tally = "1 of \(Self.lessons(menu).count) done."
     #expect(menu.status.hasPrefix("System design interview prep: \(tally)"))
@@ -32,13 +33,13 @@ import Testing
       Issue.record("no lesson is selected")
       return
     }
-    #expect(id == FastTrack.ids.first { all.contains($0) && $0 != finished })
+    #expect(id == FastTrack.ids.first { allIDs.contains($0) && $0 != finishedID })
     #expect(menu.update(.enter) == [.openLesson(id, step: nil)])
     _ = menu.update(.character("f"))
-    #expect(Self.lessons(menu) == all && menu.rows[menu.selected].item == .lesson(id: id))
+    #expect(Self.lessons(menu) == allIDs && menu.rows[menu.selected].item == .lesson(id: id))
   }
 
-  @Test func `a lesson of the track says so in its details, and the list comes back as it was left`() throws {
+  @Test func `fast-track lessons say so in their details, and the filter survives opening a lesson`() throws {
     let home = Home()
     var app = home.app()
     for id in Self.lessons(app.menu) {
@@ -56,7 +57,7 @@ import Testing
     #expect(app.menu.isTrackOnly && Self.lessons(app.menu).allSatisfy(FastTrack.ids.contains))
   }
 
-  @Test func `what a lesson needs is advice that knows what is done`() throws {
+  @Test func `the advice about prerequisites reflects the learner's progress`() throws {
     let home = Home()
     let title = try #require(home.app().shelf.title(of: "what-is-a-distributed-system"))
     func advice() throws -> String {

@@ -10,9 +10,9 @@ import Testing
 @testable import App
 @testable import Views
 
-/// A message has a number on its link, and says something: the two are told apart wherever it is seen.
+/// A message's sequence number on its link is never confused with the values in its payload.
 @Suite struct MessageNamesTests {
-  /// A message of p, q and r whose number is another than the time that it carries.
+  /// Steps a run until a message's sequence number differs from the timestamp in its payload.
   private static func scene() throws -> (play: Play, message: MessageView) {
     var play = try Play.free("gossip-trio", Size(100, 30))
     for _ in 0..<200 {
@@ -25,23 +25,24 @@ import Testing
     }
     throw Missing()
   }
+
   private struct Missing: Error {}
   private static func text(_ play: Play) -> String { play.drawn().rows.joined(separator: "\n") }
 
-  @Test func `its number stands behind a sign, and what it carries is written as in the list`() throws {
+  @Test func `the sequence number follows a hash sign and is shown separately from the payload`() throws {
     var (play, message) = try Self.scene()
     let name = play.text.print(message.name)
-    let numbered = "chat#\(message.name.number)"
-    #expect(name.hasSuffix(" " + numbered))
+    let shortName = "chat#\(message.name.number)"
+    #expect(name.hasSuffix(" " + shortName))
     _ = play.run(line: "select message")
     #expect(
       play.status.hasPrefix("\(name) (\(message.payload.description.dropFirst(5))) arrives in "),
       "\(play.status)")
     #expect(Self.text(play).contains(message.payload.description), "the cluster")
-    #expect(Self.text(play).contains(numbered), "the inspector")
+    #expect(Self.text(play).contains(shortName), "the inspector")
     #expect(Prompt("hold ").completions(in: play).contains(name))
     _ = play.run(line: "view space-time")
-    #expect(Self.text(play).contains(numbered))
+    #expect(Self.text(play).contains(shortName))
     _ = play.run(line: "hold \(name)")
     #expect(play.world.flights.first?.isHeld == true)
     #expect(play.status.hasPrefix("\(name) is on hold."), "\(play.status)")
@@ -53,25 +54,28 @@ import Testing
       ])
   }
 
-  @Test(.long) func `what a picture remembers of a message is what the message says, in every system`() {
+  @Test(.long) func `cached message labels match freshly computed ones in every system`() {
     for entry in Catalog.netsplit.all {
-      let card = entry.schema.description
-      var world = entry.make(Setup(seed: 3, roster: Roster(nodes: card.nodes, clients: card.clients)))
+      let description = entry.schema.description
+      var world = entry.make(
+        Setup(seed: 3, roster: Roster(nodes: description.nodes, clients: description.clients)))
       let cache = DiagramCache()
       cache.begin(1)
-      for milli in stride(from: Int64(0), through: 6_000, by: 20) {
-        world.run(until: Scenes.at(milli))
+      for milliseconds in stride(from: Int64(0), through: 6_000, by: 20) {
+        world.run(until: Scenes.at(milliseconds))
         for message in world.flights {
           for isCrowded in [false, true] {
-            let fresh = message.labels.inOrder(preferringValue: isCrowded)
-            #expect(cache.labels(of: message, isCrowded) == fresh, "\(card.name) at \(milli) ms")
+            let freshLabels = message.labels.inOrder(preferringValue: isCrowded)
+            #expect(
+              cache.labels(of: message, isCrowded) == freshLabels, "\(description.name) at \(milliseconds) ms"
+            )
           }
         }
       }
     }
   }
 
-  @Test func `a condition compares a message's name in either form`() throws {
+  @Test func `a condition matches a message name with or without the hash sign`() throws {
     let (play, message) = try Self.scene()
     let name = play.text.print(message.name)
     let scope = ConditionScope(play.world.schema, roster: play.roster)

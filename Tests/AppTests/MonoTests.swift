@@ -7,7 +7,7 @@ import Wording
 @testable import App
 @testable import Views
 
-/// What colour tells apart must be told apart by signs, words or attributes too.
+/// States that differ in color must also differ in symbols, text or attributes.
 @Suite struct MonoTests {
   private static let theme = Theme(.mono, glyphs: .ascii)
 
@@ -16,25 +16,26 @@ import Wording
     pane.draw(on: &canvas, in: Rect(size))
     return canvas
   }
-  /// A picture for each state; in mono no two may be the same.
+
+  /// Draws each state in the monochrome theme, and checks that no two look the same.
   private func expectApart(
     _ states: [(name: String, pane: any Pane)], _ size: Size = Size(63, 19),
     sourceLocation: SourceLocation = #_sourceLocation
   ) {
-    let pictures = states.map { ($0.name, Self.draw($0.pane, size)) }
-    for (index, a) in pictures.enumerated() {
+    let pictures = states.map { (name: $0.name, cells: Self.draw($0.pane, size).cells) }
+    for (index, picture) in pictures.enumerated() {
       #expect(
-        a.1.cells.allSatisfy { $0.style.foreground == -1 && $0.style.background == -1 },
+        picture.cells.allSatisfy { $0.style.foreground == -1 && $0.style.background == -1 },
         sourceLocation: sourceLocation)
-      for b in pictures[(index + 1)...] {
+      for other in pictures[(index + 1)...] {
         #expect(
-          a.1.cells != b.1.cells, "\(a.0) and \(b.0) look the same without colour",
+          picture.cells != other.cells, "\(picture.name) and \(other.name) look the same without color",
           sourceLocation: sourceLocation)
       }
     }
   }
 
-  @Test func `a node that is up, down, frozen or leads`() {
+  @Test func `up, down, frozen, leader and candidate nodes look different`() {
     func scene(_ condition: Condition, _ tone: Tone) -> any Pane {
       var scene = Scenes.election
       scene.nodes[2] = Scenes.node(
@@ -48,14 +49,14 @@ import Wording
     ])
   }
 
-  @Test func `an operation that was answered, waits, was refused or got no answer`() {
+  @Test func `every operation status looks different`() {
     func pane(_ status: Operation.Status, to end: Int64?) -> any Pane {
       let operation = Scenes.write(
         0, client: 3, node: 0, ["write", "x", "1"], from: 5000, to: end, status)
       return HistoryPane(
         [operation], roster: Scenes.failover.roster, now: Scenes.at(7310), theme: Self.theme)
     }
-    // Two heights: with the operations in words below the bars, and with the bars alone.
+    // Cover both layouts: with the operations listed below the bars, and with the bars alone.
     for size in [Size(63, 8), Size(63, 4), Size(24, 5)] {
       expectApart(
         [
@@ -66,7 +67,7 @@ import Wording
     }
   }
 
-  @Test func `a message that flies, is held, clogged, damaged or will be lost`() {
+  @Test func `in-flight, held, clogged, corrupted and lost messages look different`() {
     func pane(_ change: (inout Scene) -> Void) -> any Pane {
       var scene = Scenes.election
       scene.flights = []
@@ -74,9 +75,9 @@ import Wording
       change(&scene)
       return DiagramPane(scene, theme: Self.theme)
     }
-    let flight = Scenes.message(2, 3, "Vote", progress: 0.5)
+    let message = Scenes.message(2, 3, "Vote", progress: 0.5)
     expectApart([
-      ("none", pane { _ in }), ("flying", pane { $0.flights = [flight] }),
+      ("none", pane { _ in }), ("in flight", pane { $0.flights = [message] }),
       ("held", pane { $0.flights = [Scenes.message(2, 3, "Vote", progress: 0.5, held: true)] }),
       (
         "stopped at a cut",
@@ -86,25 +87,25 @@ import Wording
         }
       ),
       ("clogged", pane { $0.flights = [Scenes.message(2, 3, "Vote", progress: 0.5, clogged: true)] }),
-      ("damaged", pane { $0.flights = [Scenes.message(2, 3, "Vote", progress: 0.5, corrupt: true)] }),
-      ("lost", pane { $0.losses = [Loss(message: flight.name, time: Scenes.at(4170), reason: .dropped)] }),
+      ("corrupted", pane { $0.flights = [Scenes.message(2, 3, "Vote", progress: 0.5, corrupt: true)] }),
+      ("lost", pane { $0.losses = [Loss(message: message.name, time: Scenes.at(4170), reason: .dropped)] }),
     ])
   }
 
-  @Test func `a link that is as it was, cut, clogged, slow, lossy or parted`() {
+  @Test func `healthy, cut, clogged, slow and lossy links look different`() {
     func pane(_ link: LinkView?) -> any Pane {
       var scene = Scenes.election
       if let link { scene.links[Direction(NodeID(2), NodeID(3))] = link }
       return DiagramPane(scene, theme: Self.theme)
     }
     expectApart([
-      ("as it was", pane(nil)), ("cut", pane(Scenes.link(cut: true))),
+      ("healthy", pane(nil)), ("cut", pane(Scenes.link(cut: true))),
       ("one kind cut", pane(Scenes.link(kinds: ["Vote"]))), ("clogged", pane(Scenes.link(clogged: 6300))),
       ("slow", pane(Scenes.link(200, changed: true))), ("lossy", pane(Scenes.link(changed: true, loss: 5))),
     ])
   }
 
-  @Test func `what is selected, in every list and on the cluster`() {
+  @Test func `the selection is visible in every list and in the cluster`() {
     let nodes: [(String, any Pane)] = (0..<5).map { index in
       ("n\(index + 1)", DiagramPane(Scenes.election, theme: Self.theme, selection: .node(NodeID(index))))
     }
@@ -131,7 +132,7 @@ import Wording
       })
   }
 
-  @Test func `lessons that are done, begun, open or broken`() {
+  @Test func `finished, started, unstarted and broken lessons look different`() {
     let marks: [(String, MenuView.Mark)] = [
       ("none", .none), ("open", .open), ("begun", .begun), ("done", .done), ("broken", .broken),
     ]
@@ -145,7 +146,7 @@ import Wording
       })
   }
 
-  @Test func `parts of a goal that hold, and a page that is done`() throws {
+  @Test func `satisfied goal parts and finished pages look different`() throws {
     let goal = try TextScenes.page("goal")
     func page(_ parts: [Bool], done: Bool = false) -> any Pane {
       var view = goal
@@ -159,34 +160,34 @@ import Wording
     ])
   }
 
-  @Test func `playing and paused, and bands beside each other`() {
+  @Test func `the playback state and the boundaries between epochs are visible`() {
     func title(_ isPlaying: Bool) -> any Pane {
       TitleBar(
         crumbs: ["a", "b"], isPlaying: isPlaying, now: Scenes.at(1), speed: "1", facts: [], theme: Self.theme)
     }
     expectApart([("playing", title(true)), ("paused", title(false))], Size(60, 1))
-    // Too narrow for the name of an epoch: where one ends is seen all the same.
-    func tape(_ start: Int64) -> any Pane {
+    // The boundary between epochs stays visible even when their names don't fit.
+    func timeline(_ start: Int64) -> any Pane {
       TimelinePane(
         bands: [.init(.zero, "E1", identity: 1), .init(Scenes.at(start), "E2", identity: 2)], marks: [],
         now: Scenes.at(9999), edge: Scenes.at(9999), theme: Self.theme)
     }
-    expectApart([("5 s", tape(5000)), ("7 s", tape(7000)), ("9.6 s", tape(9600))], Size(40, 2))
-    expectApart([("7 s", tape(3000)), ("8 s", tape(6000))], Size(11, 2))
+    expectApart([("5 s", timeline(5000)), ("7 s", timeline(7000)), ("9.6 s", timeline(9600))], Size(40, 2))
+    expectApart([("7 s", timeline(3000)), ("8 s", timeline(6000))], Size(11, 2))
   }
 
-  @Test func `past, future and concurrent in the space-time diagram`() throws {
+  @Test func `past, future and concurrent events look different in the space-time diagram`() throws {
     var play = try SpaceTimeTests.scene(Size(140, 40))
     try SpaceTimeTests.press("t 1", &play)
-    let none = play.drawn(Self.theme)
+    let noSelection = play.drawn(Self.theme)
     try SpaceTimeTests.press("up left left left enter", &play)
-    let one = play.drawn(Self.theme)
+    let firstSelection = play.drawn(Self.theme)
     try SpaceTimeTests.press("left left enter", &play)
-    let other = play.drawn(Self.theme)
-    let legend = one.rows.joined(separator: "\n")
+    let secondSelection = play.drawn(Self.theme)
+    let legend = firstSelection.rows.joined(separator: "\n")
     for word in ["past", "future", "concurrent"] { #expect(legend.contains(word), "\(legend)") }
-    // Only the middle of the screen counts: the status and the keys say what was picked anyhow.
+    // Compare only the diagram, because the status line and footer change with the selection anyway.
     func lanes(_ canvas: Canvas) -> [Cell] { canvas.part(Rect(x: 0, y: 2, width: 70, height: 24)).cells }
-    #expect(lanes(none) != lanes(one) && lanes(one) != lanes(other))
+    #expect(lanes(noSelection) != lanes(firstSelection) && lanes(firstSelection) != lanes(secondSelection))
   }
 }

@@ -8,7 +8,7 @@ import Wording
 @testable import App
 @testable import Views
 
-/// The mouse does what the keys do, at the place where it is.
+/// Clicking, dragging and scrolling, which mirror what the keys do.
 @Suite struct AppMouseTests {
   private static let size = Size(100, 30)
 
@@ -22,25 +22,28 @@ import Wording
     _ = app.frame(Self.size)
     return app
   }
+
   private func play(_ app: App) throws -> Play {
     guard let play = app.play else { throw Missing() }
     return play
   }
+
   private struct Missing: Error {}
 
-  /// Where a text stands on the screen.
+  /// Returns the position of `text` in the lowest screen row that contains it.
   private func place(of text: String, in app: inout App) throws -> Point {
     let rows = app.frame(Self.size).rows
     let y = try #require(rows.lastIndex { $0.contains(text) }, "\(text)")
-    let before = try #require(rows[y].range(of: text)).lowerBound
-    return Point(rows[y].unicodeScalars.distance(from: rows[y].startIndex, to: before), y)
+    let start = try #require(rows[y].range(of: text)).lowerBound
+    return Point(rows[y].unicodeScalars.distance(from: rows[y].startIndex, to: start), y)
   }
-  private func press(_ app: inout App, _ what: Mouse.Action, _ point: Point) {
-    _ = app.update(.mouse(Mouse(what, point)))
+
+  private func press(_ app: inout App, _ action: Mouse.Action, _ point: Point) {
+    _ = app.update(.mouse(Mouse(action, point)))
     _ = app.frame(Self.size)
   }
 
-  @Test func `a click selects the node that it is on`() throws {
+  @Test func `clicking a node selects it`() throws {
     var app = try app()
     for (name, text) in [("n3", " n3 ─"), ("n2", " n2 ─"), ("west", "west"), ("n1", " n1 ━")] {
       press(&app, .press, try place(of: text, in: &app))
@@ -49,19 +52,21 @@ import Wording
     }
   }
 
-  @Test func `a click on a lost message tells why it was lost, and y asks on`() throws {
+  @Test func `clicking a lost message says why it was lost, and y traces the cause`() throws {
     var app = try app()
     _ = try change(&app, "crash n3")
     _ = try change(&app, "seek +1s")
     let label = try place(of: "lost: down", in: &app)
     let row = Array(app.frame(Self.size).rows[label.y].unicodeScalars)
     press(&app, .press, Point(try #require(row.lastIndex(of: "×")), label.y))
-    let told = try play(app).status
-    #expect(told.contains("is lost: n3 is down. Press y for the cause."), "\(told)")
+    let status = try play(app).status
+    #expect(status.contains("is lost: n3 is down. Press y for the cause."), "\(status)")
     _ = app.update(.character("y"))
-    let why = try play(app).status
-    #expect(why.contains("by the command crash n3"), "\(why)")
+    let explanation = try play(app).status
+    #expect(explanation.contains("by the command crash n3"), "\(explanation)")
   }
+
+  /// Types a command at the prompt and returns the resulting state.
   private func change(_ app: inout App, _ line: String) throws -> Play {
     for key in [Key.character(":")] + line.unicodeScalars.map({ Key.character($0) }) + [.enter] {
       _ = app.update(key)
@@ -69,17 +74,17 @@ import Wording
     return try play(app)
   }
 
-  @Test func `a link that is selected is told, with what was done to it`() throws {
+  @Test func `selecting a link describes it and its faults`() throws {
     var app = try app()
     _ = app.update(.character("K"))
-    let usual = try play(app).status
-    #expect(usual.contains(" takes 20 ms. x cuts"), "\(usual)")
-    let cut = try change(&app, "cut n1>n2")
-    let told = try change(&app, "select n1>n2").status
-    #expect(told.contains(" takes 20 ms, is cut. x restores it"), "\(told) \(cut.status)")
+    let healthyStatus = try play(app).status
+    #expect(healthyStatus.contains(" takes 20 ms. x cuts"), "\(healthyStatus)")
+    let afterCut = try change(&app, "cut n1>n2")
+    let cutStatus = try change(&app, "select n1>n2").status
+    #expect(cutStatus.contains(" takes 20 ms, is cut. x restores it"), "\(cutStatus) \(afterCut.status)")
   }
 
-  @Test func `a click selects the message that it is on, and pauses`() throws {
+  @Test func `clicking a message selects it and pauses`() throws {
     var app = try app()
     _ = app.update(.character(" "))
     app.tick(.milliseconds(100))
@@ -94,7 +99,7 @@ import Wording
     #expect(play.status.contains("d drops"), "\(play.status)")
   }
 
-  @Test func `a click on a label of the footer is its key`() throws {
+  @Test func `clicking a footer label presses its key`() throws {
     var app = try app()
     press(&app, .press, try place(of: "c crash", in: &app))
     #expect(try play(app).world.node(NodeID(0)).condition == .down)
@@ -102,25 +107,25 @@ import Wording
     #expect(try play(app).world.node(NodeID(0)).condition == .up)
   }
 
-  @Test func `pressing and dragging on the tape moves the playhead, and never past the live edge`() throws {
+  @Test func `dragging on the timeline moves the playhead, but never past the latest moment`() throws {
     var app = try app()
     _ = app.updatePlay { $0.run(line: "seek 4s") }
     _ = app.frame(Self.size)
-    let tape = try #require(try play(app).layout[.timeline])
-    press(&app, .press, Point(tape.x + tape.width / 2, tape.y + 1))
+    let timeline = try #require(try play(app).layout[.timeline])
+    press(&app, .press, Point(timeline.x + timeline.width / 2, timeline.y + 1))
     let middle = try play(app).session.now
     #expect(middle > Instant.zero + .seconds(1) && middle < Instant.zero + .seconds(3))
-    press(&app, .drag, Point(tape.x + tape.width / 4, tape.y - 9))
+    press(&app, .drag, Point(timeline.x + timeline.width / 4, timeline.y - 9))
     #expect(try play(app).session.now < middle)
     press(&app, .drag, Point(Self.size.width + 50, 0))
     #expect(try play(app).session.now == Instant.zero + .seconds(4))
     press(&app, .release, Point(0, 0))
-    press(&app, .drag, Point(tape.x, tape.y))
-    #expect(try play(app).session.now == Instant.zero + .seconds(4), "the button is up")
+    press(&app, .drag, Point(timeline.x, timeline.y))
+    #expect(try play(app).session.now == Instant.zero + .seconds(4), "the button was released")
     #expect(try play(app).session.end == Instant.zero + .seconds(4))
   }
 
-  @Test func `the wheel steps through events over the cluster, and moves in a list`() throws {
+  @Test func `the wheel steps through events over the cluster, and moves the selection in a list`() throws {
     var app = try app()
     let diagram = Point(20, 8)
     press(&app, .wheelDown, diagram)
@@ -131,7 +136,7 @@ import Wording
     _ = app.update(.character("i"))
     press(&app, .wheelDown, diagram)
     guard case .choice(let choice) = try play(app).overlay else {
-      Issue.record("no choice")
+      Issue.record("the picker didn't open")
       return
     }
     #expect(choice.selected == 1)
@@ -139,14 +144,16 @@ import Wording
     #expect(try play(app).world.operationCount == 1)
   }
 
-  @Test func `a click picks an event in the list and in space-time, and a line of the inspector`() throws {
+  @Test func `a click selects an event in the list or the space-time diagram, or a row of the inspector`()
+    throws
+  {
     var app = try app()
     _ = app.updatePlay { $0.run(line: "seek 3s") }
     _ = app.updatePlay { $0.run(line: "view space-time") }
     for _ in 0..<3 { _ = app.update(.left) }
     press(&app, .press, try place(of: "■", in: &app))
-    let first = try #require(try play(app)[SpaceTimePanel.self].selected)
-    #expect(try play(app).workspace.focus == .spaceTime && first.time > .zero)
+    let event = try #require(try play(app)[SpaceTimePanel.self].selected)
+    #expect(try play(app).workspace.focus == .spaceTime && event.time > .zero)
     _ = app.update(.character("e"))
     let row = try place(of: "round=14", in: &app)
     press(&app, .press, row)
@@ -159,12 +166,12 @@ import Wording
     #expect(try play(app).status.contains("votes"))
   }
 
-  @Test func `F12 gives the mouse back to the terminal, and set mouse says so too`() throws {
+  @Test func `F12 turns the mouse off, and the mouse setting turns it back on`() throws {
     var app = try app()
     _ = app.update(.f(12))
     #expect(!app.settings.mouse)
     press(&app, .press, try place(of: "c crash", in: &app))
-    #expect(try play(app).world.node(NodeID(0)).condition == .up, "a click means nothing now")
+    #expect(try play(app).world.node(NodeID(0)).condition == .up, "clicks are now ignored")
     _ = app.updatePlay { $0.run(line: "set mouse on") }
     #expect(app.settings.mouse)
   }

@@ -16,28 +16,33 @@ package struct CardPane: Pane {
     self.status = status
     self.theme = theme
   }
+
   private static let keys = [("↑↓", "scroll"), ("Enter", "retake"), ("Esc", "back")]
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
       canvas.fill(rect)
       let (box, status, footer) = regions(in: rect)
-      let rows = rows(width: box.width - 4)
+      let text = rows(width: box.width - 4)
       let height = max(0, box.height - 2)
-      let first = min(max(0, offset), max(0, rows.rows.count - height))
-      let below = rows.rows.count - first - height
+      let firstRow = min(max(0, offset), max(0, text.rows.count - height))
+      let rowsBelow = text.rows.count - firstRow - height
       var frame = theme.frame("Card: \(card.title)", isFocused: true)
-      frame.rightNote = below > 0 ? "▼ \(below) more" : first > 0 ? "▲ end" : ""
+      if rowsBelow > 0 {
+        frame.rightNote = "▼ \(rowsBelow) more"
+      } else if firstRow > 0 {
+        frame.rightNote = "▲ end"
+      }
       let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
-      let room = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
-      canvas.clipped(to: room) { canvas in rows.draw(on: &canvas, in: room, offset: first) }
+      let textArea = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
+      canvas.clipped(to: textArea) { canvas in text.draw(on: &canvas, in: textArea, offset: firstRow) }
       StatusBar(text: self.status, theme: theme).draw(on: &canvas, in: status)
       FooterBar(items: Self.keys, pinned: 2, theme: theme).draw(on: &canvas, in: footer)
       theme.settle(&canvas, in: rect)
     }
   }
 
-  /// Returns the largest offset for a screen size.
+  /// Returns the scroll offset at which the end of the card is visible on a screen of the given size.
   package func lastOffset(on size: Size) -> Int {
     let box = regions(in: Rect(size)).box
     return max(0, rows(width: box.width - 4).rows.count - max(0, box.height - 2))

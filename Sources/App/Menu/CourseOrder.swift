@@ -2,17 +2,18 @@ import Lessons
 
 /// The order and titles of the course's lessons.
 extension LessonShelf {
-  /// The lessons that loaded, in order.
+  /// The lessons that loaded successfully, in course order.
   var course: [(id: String, title: String)] {
     entries.compactMap { entry in entry.header.map { ($0.id, $0.title) } }
   }
 
-  /// Returns the title of the lesson with a current or former id; nil if there's no such lesson.
+  /// Returns the title of the lesson whose current or former ID is `id`, or nil if there is none.
   func title(of id: String) -> String? {
     entries.compactMap(\.header).first { $0.id == id || $0.formerID == id }?.title
   }
 
-  /// Returns what to offer after a lesson: the next unfinished one, wrapping around to the start.
+  /// Returns what to offer after a lesson: the next unfinished lesson, wrapping around to the start, or the
+  /// final review after the course's last lesson. Returns nil if every other lesson is done.
   func sequel(of id: String, progress: Progress, onFastTrack: Bool) -> (request: Request, title: String)? {
     if id == FinalReview.lastLesson { return (.finalReview, Review.finalTitle) }
     let headers = (onFastTrack ? fastTrack : entries).compactMap(\.header)

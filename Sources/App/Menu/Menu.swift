@@ -4,42 +4,47 @@ import TUI
 
 /// The start screen: chapters with their lessons, systems for free play, and recordings.
 package struct Menu: Sendable {
+  /// What a row opens.
   package enum Item: Equatable, Sendable {
     case resume(path: String)
     case review, finalReview
     case lesson(id: String)
     /// A glossary term, and the lesson that teaches it.
     case word(String, lesson: String)
-    /// A lesson that failed to load, and why.
+    /// A lesson that failed to load, with the error message.
     case broken(String)
     case system(String)
     case recording(path: String)
   }
+
+  /// A selectable row: what it opens and how it's displayed.
   package struct Row: Equatable, Sendable {
     package var item: Item
     package var view: MenuView.Row
-    /// What a search matches besides the title.
+    /// Text that a search matches in addition to the title.
     var keywords: [String] = []
     var isOnTrack = false
   }
+
+  /// A titled group of rows, such as a chapter.
   package struct Section: Equatable, Sendable {
     package var title: String
     package var rows: [Row]
-    /// What a folded chapter is about.
+    /// A summary of the chapter's topics, shown while it's collapsed.
     package var topics = ""
   }
 
   package internal(set) var sections: [Section]
-  /// The index of the selected row among all rows.
+  /// The index of the selected row in `rows`.
   package private(set) var selected = 0
   package var status: String
-  /// Whether only the lessons of the fast track are listed.
+  /// Whether the list is limited to the fast track (the interview prep lessons).
   package private(set) var isTrackOnly = false
   /// The search text; nil unless the learner is searching.
   package private(set) var query: String?
-  /// The reference card that covers the list.
+  /// The reference card that's open over the list, if any.
   private(set) var card: OpenCard?
-  /// A sentence above the list, for first-time users.
+  /// A welcome message above the list, for first-time users.
   package internal(set) var welcome: String?
   /// The learner's overall progress, such as `2 of 44 lessons done`.
   package internal(set) var tally = ""
@@ -51,7 +56,7 @@ package struct Menu: Sendable {
     self.status = status
   }
 
-  /// The sections that are listed now: the search results, the fast track, or everything.
+  /// The sections currently listed: the search results, the fast track, or everything.
   private var shown: [Section] {
     if let query, !query.isEmpty { return MenuSearch(query: query).results(in: sections) }
     guard isTrackOnly else { return sections }
@@ -60,8 +65,12 @@ package struct Menu: Sendable {
       return rows.isEmpty ? nil : Section(title: section.title, rows: rows)
     }
   }
+
+  /// The rows currently listed, across all sections.
   package var rows: [Row] { shown.flatMap(\.rows) }
   var selectedItem: Item? { rows[ifPresent: selected]?.item }
+
+  /// The contents of the screen, for `MenuPane` to draw.
   package var view: MenuView {
     let sections = shown.map { MenuView.Section($0.title, $0.rows.map(\.view), topics: $0.topics) }
     var view = MenuView(
@@ -69,18 +78,26 @@ package struct Menu: Sendable {
     view.folds = !isTrackOnly && query == nil
     return view
   }
+
   private var keys: [MenuView.Key] {
     if query != nil { return [MenuView.Key("Enter", "open"), MenuView.Key("Esc", "show everything")] }
-    return [MenuView.Key("↑↓", "choose"), MenuView.Key("Enter", "open"), MenuView.Key("Tab", "chapter")]
-      + [MenuView.Key("/", "search")] + (dueCount > 0 ? [MenuView.Key("v", "review")] : [])
-      + [
-        MenuView.Key("f", "interview prep"), MenuView.Key("r", "card"), MenuView.Key("o", "test out"),
-        MenuView.Key("q", "quit"),
-      ]
+    var hints = [
+      MenuView.Key("↑↓", "choose"), MenuView.Key("Enter", "open"), MenuView.Key("Tab", "chapter"),
+      MenuView.Key("/", "search"),
+    ]
+    if dueCount > 0 { hints.append(MenuView.Key("v", "review")) }
+    hints += [
+      MenuView.Key("f", "interview prep"), MenuView.Key("r", "card"), MenuView.Key("o", "test out"),
+      MenuView.Key("q", "quit"),
+    ]
+    return hints
   }
 
+  /// The number of rows that Page Up and Page Down move the selection by.
+  private static let pageStep = 8
+
   /// The menu's keys, for `netsplit help keys`.
-  package static let keyTable: [(keys: String, sentence: String)] = [
+  package static let keyTable: [(keys: String, summary: String)] = [
     ("up down", "choose a lesson, a system or a recording"),
     ("tab", "go to the next chapter"),
     ("/", "search lessons, systems and terms: linearizable, Lamport clock, quorum"),
@@ -96,6 +113,7 @@ package struct Menu: Sendable {
     ("q", "quit"),
   ]
 
+  /// Selects the row at `index`, clamped to the list, and describes it in the status line.
   package mutating func select(_ index: Int) {
     selected = index.clamped(toLast: rows.count - 1)
     guard let item = selectedItem else { return }
@@ -112,6 +130,7 @@ package struct Menu: Sendable {
       }
   }
 
+  /// Handles a key press and returns the requests for the app to carry out.
   package mutating func update(_ key: Key) -> [Request] {
     if let request = Request(terminalKey: key) { return [request] }
     if card != nil { return updateCard(key) }
@@ -119,8 +138,8 @@ package struct Menu: Sendable {
     switch key {
     case .up, .character("k"): select(selected - 1)
     case .down, .character("j"): select(selected + 1)
-    case .pageUp: select(selected - 8)
-    case .pageDown: select(selected + 8)
+    case .pageUp: select(selected - Self.pageStep)
+    case .pageDown: select(selected + Self.pageStep)
     case .home, .character("g"): select(0)
     case .end, .character("G"): select(rows.count - 1)
     case .tab: select(firstRow(ofSectionAfter: selected))
@@ -144,10 +163,15 @@ package struct Menu: Sendable {
     return []
   }
 
-  /// A click selects a row, a second click opens it, and the wheel moves the selection.
+  /// Handles a mouse event. A click selects a row, a second click opens it, and the wheel moves the selection
+  /// or scrolls the open card.
   mutating func update(_ mouse: Mouse, on size: Size, theme: Theme) -> [Request] {
     if card != nil {
-      return mouse.what == .wheelUp ? updateCard(.up) : mouse.what == .wheelDown ? updateCard(.down) : []
+      switch mouse.what {
+      case .wheelUp: return updateCard(.up)
+      case .wheelDown: return updateCard(.down)
+      case .press, .drag, .release: return []
+      }
     }
     switch mouse.what {
     case .wheelUp: select(selected - 1)
@@ -161,6 +185,7 @@ package struct Menu: Sendable {
     return []
   }
 
+  /// Returns the index of the first row in the next section, wrapping around to the top.
   private func firstRow(ofSectionAfter index: Int) -> Int {
     var start = 0
     for section in shown {
@@ -194,7 +219,7 @@ package struct Menu: Sendable {
 
   // MARK: Fast track
 
-  /// Lists only the fast track, with its next lesson selected, or the whole course again.
+  /// Limits the list to the fast track and selects its next lesson, or lists the whole course again.
   mutating func showTrack(_ isOn: Bool) {
     let track = sections.flatMap(\.rows).filter(\.isOnTrack)
     guard isOn, !track.isEmpty else {
@@ -205,10 +230,11 @@ package struct Menu: Sendable {
       return
     }
     isTrackOnly = true
-    let done = track.count { $0.view.mark == .done }
+    let doneCount = track.count { $0.view.mark == .done }
     if let next = track.first(where: { $0.view.mark != .done }) {
       select(next.item)
-      status = "System design interview prep: \(done) of \(track.count) done. Press f to see every lesson."
+      status =
+        "System design interview prep: \(doneCount) of \(track.count) done. Press f to see every lesson."
     } else {
       select(0)
       status = "You've finished the interview prep. Press f to see every lesson."
@@ -247,7 +273,7 @@ package struct Menu: Sendable {
     return []
   }
 
-  /// Lists everything again. The selection stays, and a selected term becomes the lesson that teaches it.
+  /// Restores the full list and keeps the selection. If a glossary term was selected, selects its lesson.
   private mutating func endSearch() {
     var item = selectedItem
     if case .word(_, let lesson) = item { item = .lesson(id: lesson) }
@@ -278,7 +304,9 @@ package struct Menu: Sendable {
   }
 
   private mutating func updateCard(_ key: Key) -> [Request] {
-    guard let id = card?.id, card?.scroll(with: key) == false else { return [] }
+    guard let id = card?.id else { return [] }
+    let didScroll = card?.scroll(with: key) == true
+    if didScroll { return [] }
     switch key {
     case .enter:
       card = nil

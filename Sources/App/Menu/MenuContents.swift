@@ -5,13 +5,15 @@ import Wording
 
 /// Builds the menu's rows.
 extension Menu {
-  /// Lists the course and the learner's recordings, below an offer to review any questions that are due.
+  /// Creates a menu of the course and the learner's recordings, preceded by an offer to review any questions
+  /// that are due.
   init(shelf: LessonShelf, progress: Progress, files: PersonalFiles) {
     self.init(shelf: shelf, progress: progress, entries: files.entries())
     offerReview(due: ReviewSchedule(progress: progress, shelf: shelf, today: files.today).dueCards.count)
   }
 
-  /// Lists the chapters with their lessons, then the systems, then the recordings in `entries`.
+  /// Creates a menu that lists the chapters with their lessons, then the systems, then the first 30
+  /// recordings in `entries`.
   package init(shelf: LessonShelf, progress: Progress, entries: [PersonalFiles.Entry]) {
     var sections: [Section] = []
     let track = shelf.fastTrack
@@ -58,29 +60,30 @@ extension Menu {
         view: MenuView.Row(entry.path, mark: .broken, details: [entry.problem ?? ""]))
     }
     let mark: MenuView.Mark
-    let state: String
+    let progressNote: String
     switch progress.state(of: header.id) {
     case .untouched:
       mark = .open
-      state = ""
+      progressNote = ""
     case .at:
       mark = .begun
-      state = "In progress. Enter picks up where you left off."
+      progressNote = "In progress. Enter picks up where you left off."
     case .done where progress.isTestedOnly(header.id):
       mark = .done
-      state = "Tested out. Press Enter to take it anyway, or r for its reference card."
+      progressNote = "Tested out. Press Enter to take it anyway, or r for its reference card."
     case .done:
       mark = .done
-      state = "Done. Press Enter to take it again, or r for its reference card."
+      progressNote = "Done. Press Enter to take it again, or r for its reference card."
     }
-    var details = [header.summary, state].filter { !$0.isEmpty }
+    var details = [header.summary, progressNote].filter { !$0.isEmpty }
     if !header.concepts.isEmpty { details.append("Topics: \(header.concepts.joined(separator: ", ")).") }
     if let advice = advice(for: header, progress, shelf) { details.append(advice) }
-    let place = track.firstIndex(of: entry)
-    if let place { details.append("Interview prep: lesson \(place + 1) of \(track.count).") }
-    let breaks = header.breaks.compactMap(Misconception.text)
-    if !breaks.isEmpty {
-      details.append("Misconceptions it tests: " + breaks.map { "\"\($0)\"" }.joined(separator: ", ") + ".")
+    let trackIndex = track.firstIndex(of: entry)
+    if let trackIndex { details.append("Interview prep: lesson \(trackIndex + 1) of \(track.count).") }
+    let misconceptions = header.breaks.compactMap(Misconception.text)
+    if !misconceptions.isEmpty {
+      details.append(
+        "Misconceptions it tests: " + misconceptions.map { "\"\($0)\"" }.joined(separator: ", ") + ".")
     }
     return Row(
       item: .lesson(id: header.id),
@@ -88,7 +91,7 @@ extension Menu {
         header.title, note: "\(header.minutes) min", mark: mark,
         about: header.subtitle, details: details),
       keywords: header.concepts + [header.id, header.subtitle],
-      isOnTrack: place != nil)
+      isOnTrack: trackIndex != nil)
   }
 
   private static func row(of schema: Schema) -> Row {
@@ -113,25 +116,30 @@ extension Menu {
         ]))
   }
 
-  /// Lists the lessons to take before this one. That's only advice: no lesson is ever locked.
+  /// Describes a lesson's prerequisites, or returns nil if it has none. They're only advice: no lesson is
+  /// ever locked.
   private static func advice(for header: Header, _ progress: Progress, _ shelf: LessonShelf) -> String? {
-    let needs = header.needs.compactMap { id in
+    let prerequisites = header.needs.compactMap { id in
       shelf.title(of: id).map { (title: $0, isDone: progress.state(of: id) == .done) }
     }
-    guard !needs.isEmpty else { return nil }
-    let open = needs.filter { !$0.isDone }.map(\.title)
-    let done = needs.filter(\.isDone).map(\.title)
-    guard !open.isEmpty else { return "Builds on: \(done.joined(separator: ", ")) (done)." }
-    let rest = done.isEmpty ? "" : " Already done: \(done.joined(separator: ", "))."
-    return "Recommended first: \(open.joined(separator: ", ")).\(rest)"
+    guard !prerequisites.isEmpty else { return nil }
+    let unfinishedTitles = prerequisites.filter { !$0.isDone }.map(\.title)
+    let finishedTitles = prerequisites.filter(\.isDone).map(\.title)
+    guard !unfinishedTitles.isEmpty else {
+      return "Builds on: \(finishedTitles.joined(separator: ", ")) (done)."
+    }
+    let finishedNote =
+      finishedTitles.isEmpty ? "" : " Already done: \(finishedTitles.joined(separator: ", "))."
+    return "Recommended first: \(unfinishedTitles.joined(separator: ", ")).\(finishedNote)"
   }
 
+  /// Adds a review row at the top if any questions are due, without changing what's selected.
   private mutating func offerReview(due: Int) {
     dueCount = due
     guard due > 0 else { return }
-    let count = due == 1 ? "1 question that you answered is" : "\(due) questions that you answered are"
+    let subject = due == 1 ? "1 question that you answered is" : "\(due) questions that you answered are"
     let details = [
-      "\(count) due for review, with new names and shuffled options. Confident mistakes come first.",
+      "\(subject) due for review, with new names and shuffled options. Confident mistakes come first.",
       Review.scheduleSummary,
     ]
     let view = MenuView.Row("Review (\(due) due)", note: "v", mark: .begun, details: details)

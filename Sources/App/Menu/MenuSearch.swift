@@ -1,22 +1,22 @@
 import Lessons
 
-/// Finds the lessons, systems, recordings and glossary terms that match some text.
+/// Finds the lessons, systems, recordings and glossary terms that match a query.
 struct MenuSearch {
   let query: String
 
   /// Returns the matching rows of each section, followed by the matching terms. Lessons with the query in
   /// their title come before those that only mention it.
   func results(in sections: [Menu.Section]) -> [Menu.Section] {
-    let matching = sections.filter { !$0.title.isEmpty }.map { section in
+    let matches = sections.filter { !$0.title.isEmpty }.map { section in
       let rows = section.rows.filter { Glossary.isMentioned(query, in: [$0.view.title] + $0.keywords) }
       return Menu.Section(
         title: section.title, rows: rows.filter(isTitleMatch) + rows.filter { !isTitleMatch($0) })
     }
-    let ranked =
-      matching.filter { $0.rows.contains(where: isTitleMatch) }
-      + matching.filter { !$0.rows.contains(where: isTitleMatch) }
+    let rankedMatches =
+      matches.filter { $0.rows.contains(where: isTitleMatch) }
+      + matches.filter { !$0.rows.contains(where: isTitleMatch) }
     let glossary = Menu.Section(title: "Glossary", rows: terms(taughtIn: sections.flatMap(\.rows)))
-    return (ranked + [glossary]).filter { !$0.rows.isEmpty }
+    return (rankedMatches + [glossary]).filter { !$0.rows.isEmpty }
   }
 
   private func isTitleMatch(_ row: Menu.Row) -> Bool {

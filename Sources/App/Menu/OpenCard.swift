@@ -4,11 +4,11 @@ import TUI
 
 /// A reference card that's open over the menu, and how far it's scrolled.
 struct OpenCard: Sendable {
-  /// The id of the card's lesson.
+  /// The ID of the card's lesson.
   let id: String
   let card: ReferenceCard
   private(set) var offset = 0
-  /// The largest offset at the current screen size.
+  /// The maximum scroll offset at the current screen size.
   private var lastOffset = Int.max
 
   init(_ card: ReferenceCard, of id: String) {
@@ -16,7 +16,7 @@ struct OpenCard: Sendable {
     self.id = id
   }
 
-  /// Scrolls the card. Returns false if the key doesn't scroll.
+  /// Scrolls the card. Returns false if `key` isn't a scrolling key.
   mutating func scroll(with key: Key) -> Bool {
     switch key {
     case .up, .character("k"): scroll(by: -1)

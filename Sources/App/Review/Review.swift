@@ -2,18 +2,23 @@ import Views
 import Lessons
 import TUI
 
-/// The review screen. It asks questions one at a time, and explains each answer.
+/// The review screen, which asks questions from earlier lessons one at a time and explains each answer.
 package struct Review: Sendable {
-  /// A question, with the id and title of its lesson.
+  /// A question, with the ID and title of the lesson it comes from.
   package struct Asked: Equatable, Sendable {
     package var lesson: String
     package var title: String
     package var variant: ReviewVariant
   }
+
   package let asked: [Asked]
+  /// The index of the current question.
   package private(set) var index = 0
+  /// The selected option, numbered from 1.
   package private(set) var picked: Int?
+  /// The learner's confidence from 1 to 3, or nil if they haven't rated it.
   package private(set) var sure: Int?
+  /// Whether the answer to the current question has been submitted.
   package private(set) var isScored = false
   private var rightCount = 0
   private var answerCount = 0
@@ -26,6 +31,7 @@ package struct Review: Sendable {
   /// Whether this is the review that ends the course.
   private let isFinal: Bool
   static let finalTitle = "Final review"
+
   package init(_ asked: [Asked], isFinal: Bool = false) {
     self.asked = asked
     self.isFinal = isFinal
@@ -36,6 +42,7 @@ package struct Review: Sendable {
 
   // MARK: Keys
 
+  /// Handles a key press and returns the requests for the app to carry out.
   package mutating func update(_ key: Key) -> [Request] {
     if let request = Request(terminalKey: key) { return [request] }
     switch key {
@@ -64,7 +71,7 @@ package struct Review: Sendable {
     return []
   }
 
-  /// The wheel scrolls a long page.
+  /// Scrolls the page in response to the mouse wheel.
   mutating func update(_ mouse: Mouse) {
     switch mouse.what {
     case .wheelUp: scroll(by: -1)
@@ -89,10 +96,14 @@ package struct Review: Sendable {
     if picked != nil, !isScored { sure = LessonView.Quiz.confidence(sure, movedBy: step) }
   }
 
+  /// Moves the selection by `step` options, or scrolls if there's nothing left to select.
   private mutating func move(_ step: Int) {
     let next = question?.options.indices.cycle(from: picked.map { $0 - 1 }, by: step)
-    guard let next, !isScored else { return scroll(by: step) }
-    pick(next + 1)
+    if let next, !isScored {
+      pick(next + 1)
+    } else {
+      scroll(by: step)
+    }
   }
 
   private mutating func pick(_ option: Int) {
@@ -104,6 +115,7 @@ package struct Review: Sendable {
 
   private mutating func scroll(by step: Int) { offset = (offset + step).clamped(toLast: lastOffset) }
 
+  /// Handles Enter: submits the answer, scrolls through the explanation, or moves to the next question.
   private mutating func proceed() -> [Request] {
     guard let question else { return [.lessons] }
     if isScored {
@@ -124,19 +136,18 @@ package struct Review: Sendable {
       status = "Pick an option first: press its number."
       return []
     }
-    let isRight = question.options[picked - 1].isRight
+    let isCorrect = question.options[picked - 1].isRight
     isScored = true
     offset = 0
     answerCount += 1
-    if isRight { rightCount += 1 }
+    if isCorrect { rightCount += 1 }
     status = "Press Enter to continue."
-    let current = asked[index]
+    let item = asked[index]
     return [
       .reviewed(
         Progress.Answer(
-          lesson: current.lesson, question: question.id, option: current.variant.original(of: picked),
-          sure: sure,
-          isRight: isRight))
+          lesson: item.lesson, question: question.id, option: item.variant.original(of: picked),
+          sure: sure, isRight: isCorrect))
     ]
   }
 
@@ -146,6 +157,7 @@ package struct Review: Sendable {
     LessonPane(view, theme: Theme()).maxOffset(in: ReviewPane.page(in: size))
   }
 
+  /// The page for the current question, or the summary after the last one.
   package var view: LessonView {
     guard let question else { return summary }
     var view = LessonView(
@@ -162,6 +174,7 @@ package struct Review: Sendable {
     view.isDone = isScored
     return view
   }
+
   private var summary: LessonView {
     var view = LessonView(lesson: "Review", title: "Review complete", step: asked.count, of: asked.count)
     view.prose = ["\(rightCount) of \(answerCount) answers correct. \(Review.scheduleSummary)"]
@@ -171,16 +184,19 @@ package struct Review: Sendable {
     view.isDone = true
     return view
   }
+
   static let scheduleSummary =
     "Questions you get right come back less often. Missed ones return tomorrow or after two lessons."
 
+  /// The key hints shown on the page itself.
   package var keys: [String] {
     guard let question else { return ["Enter back to the course"] }
     if isScored { return ["Enter next", "q course"] }
     if picked == nil { return ["1-\(question.options.count) answer", "arrows choose", "q course"] }
     return ["Enter submit", "1-\(question.options.count) change answer", "q course"]
   }
-  /// The keys as the footer lists them.
+
+  /// The key hints shown in the footer.
   var footer: [(key: String, label: String)] {
     guard let question, !isScored else { return [("Enter", "continue"), ("q", "course")] }
     if picked == nil { return [("1-\(question.options.count)", "answer"), ("q", "course")] }
@@ -189,6 +205,7 @@ package struct Review: Sendable {
 }
 
 extension Review.Asked {
+  /// Creates the variant of `question` for `rung`, its level in the spaced-repetition schedule.
   init(_ question: Question, of lesson: Lesson, rung: Int) {
     self.lesson = lesson.header.id
     title = lesson.header.title

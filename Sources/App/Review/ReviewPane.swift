@@ -5,6 +5,7 @@ import TUI
 package struct ReviewPane: Pane {
   package var review: Review
   package var theme: Theme
+
   package init(_ review: Review, theme: Theme) {
     self.review = review
     self.theme = theme
@@ -17,7 +18,7 @@ package struct ReviewPane: Pane {
     let (title, below) = rect.split(top: 1)
     let (upper, footer) = below.split(bottom: 1)
     let (middle, status) = upper.split(bottom: upper.height > 4 ? 1 : 0)
-    // A box much larger than a question would be mostly empty.
+    // Limit the size, because a box much larger than a question would be mostly empty.
     let width = min(middle.width, 100)
     let page = Rect(
       x: middle.x + (middle.width - width) / 2, y: middle.y, width: width, height: min(middle.height, 30))
@@ -28,10 +29,10 @@ package struct ReviewPane: Pane {
     canvas.clipped(to: rect) { canvas in
       canvas.fill(rect)
       let regions = Self.regions(in: rect)
-      let name = [
+      let title = [
         Span("netsplit", theme.style(.accent).adding(.bold)), Span("   review", theme.style(.muted)),
       ]
-      canvas.write(name, at: Point(rect.x + 1, rect.y), width: regions.title.width - 2)
+      canvas.write(title, at: Point(rect.x + 1, rect.y), width: regions.title.width - 2)
       var pane = LessonPane(review.view, offset: review.offset, theme: theme, isFocused: true)
       pane.keys = review.keys
       pane.draw(on: &canvas, in: regions.page)

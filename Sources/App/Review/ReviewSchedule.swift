@@ -9,7 +9,7 @@ struct ReviewSchedule {
 
   var dueCards: [ReviewDeck.Card] { deck.due(on: today) }
 
-  /// Says when the next question comes up, for a day on which none is due.
+  /// A message that says when the next question is due, for days when there's nothing to review.
   var nothingDueMessage: String {
     guard let wait = deck.wait(after: today) else {
       return "Nothing to review yet: questions from your lessons will show up here."
@@ -19,6 +19,7 @@ struct ReviewSchedule {
     return "Nothing is due. The next question comes up \(days), or after \(lessons)."
   }
 
+  /// Returns a review of the questions that are due today.
   func dueReview() -> Review {
     var lessons: [String: Lesson] = [:]
     return Review(
@@ -44,16 +45,16 @@ struct ReviewSchedule {
     return review
   }
 
-  /// The questions that the learner has answered, from the lessons that are still on the shelf.
+  /// The questions that the learner has answered, limited to lessons that still exist.
   private var deck: ReviewDeck {
     var lessons: [String: Lesson] = [:]
     var deck = ReviewDeck(progress) { id, question in
-      // Only progress files from older versions don't say whether a question was a quiz.
+      // Called only for older progress files, which don't record whether a question was a quiz.
       if lessons[id] == nil { lessons[id] = try? shelf.lesson(id) }
       return lessons[id]?.check(question) != nil
     }
-    let known = Set(shelf.course.map(\.id))
-    deck.cards.removeAll { !known.contains($0.lesson) }
+    let lessonIDs = Set(shelf.course.map(\.id))
+    deck.cards.removeAll { !lessonIDs.contains($0.lesson) }
     return deck
   }
 }

@@ -12,7 +12,7 @@ package enum Setting: Hashable, Sendable {
   case mouse(Bool)
   /// The language of lessons.
   case lang(Languages)
-  /// The logical clock beside events in space-time.
+  /// The logical timestamps shown next to events in the space-time diagram.
   case stamps(Stamps)
 
   /// The names of all settings. No system may use one of them for a parameter.
@@ -29,6 +29,7 @@ package enum Setting: Hashable, Sendable {
     case .stamps: "stamps"
     }
   }
+
   /// The setting as a line of the configuration file, such as `theme light`.
   package var text: String {
     switch self {
@@ -42,14 +43,14 @@ package enum Setting: Hashable, Sendable {
     }
   }
 
-  /// The words that a setting takes, for help.
+  /// Returns the keywords that the named setting accepts, for the help pages.
   package static func values(of name: String) -> [String] {
     ViewCommand.continuations(after: "set \(name) ").compactMap { continuation in
       if case .word(let word) = continuation { word } else { nil }
     }
   }
 
-  /// What a setting is about, for `netsplit help files`.
+  /// Returns a short description of the named setting, for `netsplit help files`.
   package static func purpose(of name: String) -> String {
     switch name {
     case "speed": "playback speed"
@@ -62,7 +63,7 @@ package enum Setting: Hashable, Sendable {
     }
   }
 
-  /// Reads the value of the setting of that name, one of `names`.
+  /// Parses the value of the named setting. `name` must be one of `names`.
   init(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) {
     switch name {
     case "speed": self = .speed(try Speed(&reader))
@@ -82,7 +83,7 @@ package enum Setting: Hashable, Sendable {
     }
   }
 
-  /// The confirmation for the status line.
+  /// The message that the status line shows after the setting is applied.
   var sentence: String {
     switch self {
     case .speed(let speed): "Speed x\(speed.text)."
@@ -102,14 +103,15 @@ package enum Setting: Hashable, Sendable {
 
 /// The user's preferences: the configuration file, overridden by flags and `:set`.
 ///
-/// `$XDG_CONFIG_HOME/netsplit/config`, lines of `name value`; `#` begins a comment.
+/// The file is `$XDG_CONFIG_HOME/netsplit/config`. Each line has the form `name value`, and `#` starts a
+/// comment.
 package struct Settings: Equatable, Sendable {
   package var speed: Speed?
   package var glyphs: GlyphLevel?
   package var theme: Palette.Name?
   package var motion = true
   package var mouse = true
-  /// Nil uses the languages of the environment.
+  /// The preferred lesson languages, or nil to take them from the environment.
   package var languages: Languages?
   package var stamps: Stamps?
   package init() {}
@@ -126,7 +128,7 @@ package struct Settings: Equatable, Sendable {
     }
   }
 
-  /// Parses a configuration file. Invalid lines are skipped, and reported with their location.
+  /// Parses a configuration file, skipping invalid lines and reporting them in `problems`.
   package static func parse(_ text: String) -> (settings: Settings, problems: [Diagnostic]) {
     var settings = Settings()
     var problems: [Diagnostic] = []
@@ -150,19 +152,19 @@ package struct Settings: Equatable, Sendable {
 }
 
 extension Palette {
-  /// The name that selects a palette. It never adds colors that the terminal doesn't have.
+  /// A palette as named in `:set theme`. Choosing one never enables colors that the terminal lacks.
   package enum Name: String, CaseIterable, Sendable { case dark, light, mono }
 }
 
 extension Theme {
   /// Returns the terminal's theme with the user's preferences applied.
   package func applying(_ settings: Settings) -> Theme {
-    let hasEight = palette.column == .eight || palette.column == .eightLight
+    let isEightColor = palette.column == .eight || palette.column == .eightLight
     let column: Palette.Column =
       switch settings.theme {
       case .mono: .mono
-      case .dark where palette.column != .mono: hasEight ? .eight : .dark
-      case .light where palette.column != .mono: hasEight ? .eightLight : .light
+      case .dark where palette.column != .mono: isEightColor ? .eight : .dark
+      case .light where palette.column != .mono: isEightColor ? .eightLight : .light
       default: palette.column
       }
     return Theme(

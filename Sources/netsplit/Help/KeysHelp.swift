@@ -46,7 +46,7 @@ enum KeysHelp {
       netsplit opens with a menu of lessons, systems and recordings. No lesson is locked, and prerequisites \
       are only suggestions.
       """)
-    page.list(Menu.keyTable.map { ($0.keys, $0.sentence) })
+    page.list(Menu.keyTable.map { ($0.keys, $0.summary) })
     page.section("In a lesson")
     page.say(
       """
