@@ -4,9 +4,9 @@ import Testing
 
 @testable import App
 
-/// After a lesson comes the next.
+/// Where the learner goes after finishing or leaving a lesson.
 @Suite struct NextLessonTests {
-  @Test func `Enter after the last page opens the next lesson that is not done`() throws {
+  @Test func `Enter on the last page opens the next unfinished lesson`() throws {
     let home = AppFlowTests.Home()
     var progress = Progress()
     progress.finish("unreliable-networks")
@@ -27,13 +27,13 @@ import Testing
     #expect(app.play?.lesson?.lesson.header.id == "timeouts")
   }
 
-  @Test func `when all later lessons are done Enter opens the first that is still open`() throws {
+  @Test func `if all later lessons are done, Enter opens the first unfinished one`() throws {
     var app = AppFlowTests.Home().app()
-    // The lessons of new systems stand behind the one that ends the course.
+    // Lessons for newer systems come after the course's final lesson.
     let ids = app.shelf.course.map(\.id)
-    let end = try #require(ids.firstIndex(of: FinalReview.lastLesson))
-    for id in ids[end...] { _ = app.tracker.apply([.finish(id)]) }
-    try app.open(lesson: ids[end - 1])
+    let finalIndex = try #require(ids.firstIndex(of: FinalReview.lastLesson))
+    for id in ids[finalIndex...] { _ = app.tracker.apply([.finish(id)]) }
+    try app.open(lesson: ids[finalIndex - 1])
     #expect(app.play?.following?.request == .openLesson("what-is-a-distributed-system", step: nil))
   }
 
@@ -44,7 +44,7 @@ import Testing
     #expect(app.isInMenu && app.menu.selectedItem == .lesson(id: "clock-skew"))
   }
 
-  @Test func `who writes a lesson is not led to another one at its end`() throws {
+  @Test func `an author's preview doesn't lead to another lesson`() throws {
     var app = AppFlowTests.Home().app()
     let first = try #require(app.shelf.entries.first)
     try app.author(first.path)

@@ -5,17 +5,17 @@ import Testing
 
 @testable import App
 
-/// Who may be asked by `i`.
+/// The requests that `i` offers, and who sends them.
 @Suite struct OperationChoiceTests {
   private func rows(_ play: Play) throws -> [String] {
     guard case .choice(let choice)? = play.overlay else {
-      Issue.record("nothing to choose")
+      Issue.record("the picker isn't open")
       return []
     }
     return choice.rows.map(\.line)
   }
 
-  @Test func `where no client takes part the selected node itself is asked`() throws {
+  @Test func `without clients, requests go to the selected node`() throws {
     var play = try Play.free("gossip-trio")
     _ = play.run(line: "select q")
     play.chooseOperation()
@@ -25,24 +25,24 @@ import Testing
     #expect(try rows(play).filter { $0.hasSuffix("lock") } == ["op p lock", "op q lock", "op r lock"])
   }
 
-  @Test func `with every node down there is either a choice or a reason`() throws {
-    var withoutChoice = 0
+  @Test func `with every node down, i offers requests or explains why it can't`() throws {
+    var clientlessCount = 0
     for system in Catalog.netsplit.all where !system.schema.requests.isEmpty {
       var play = Play.free(system)
       for name in play.roster.nodes { _ = play.run(line: "crash \(name)") }
       _ = play.update(.character("i"))
       if play.roster.clients.isEmpty {
-        withoutChoice += 1
+        clientlessCount += 1
         #expect(play.overlay == nil && play.status.contains("No node is up"), "\(play.status)")
       } else {
         #expect(try !rows(play).isEmpty)
       }
       for key in [Key.character("j"), .up, .enter] { _ = play.update(key) }
     }
-    #expect(withoutChoice > 0)
+    #expect(clientlessCount > 0)
   }
 
-  @Test func `where clients take part they are asked, whoever is selected`() throws {
+  @Test func `with clients, requests come from a client regardless of the selection`() throws {
     var play = try Play.free("heartbeat-failover")
     _ = play.run(line: "select n3")
     play.chooseOperation()

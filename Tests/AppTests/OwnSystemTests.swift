@@ -8,31 +8,35 @@ import Testing
 @testable import App
 @testable import Views
 
-/// The last lesson by keyboard, and what comes after it.
+/// The final lesson, in which the learner designs a system, and the review and summary that follow it.
 @Suite struct OwnSystemTests {
   private let home = AppFlowTests.Home()
 
   private func press(_ keys: String, _ app: inout App) {
     for key in keys.split(separator: " ").compactMap({ Key(String($0)) }) { _ = app.update(key) }
   }
+
   private func run(_ line: String, _ app: inout App) {
     _ = app.updatePlay { $0.run(line: line) }
     while app.isWorking { app.work() }
   }
+
   private func screen(_ app: inout App) -> String { app.frame(Size(80, 24)).rows.joined(separator: "\n") }
-  /// The first round of the chat, with two servers and a balancer.
+
+  /// Opens the first design round of the chat scenario, with two servers and a load balancer.
   private func chat() throws -> App {
     var app = home.app()
     try app.open(lesson: FinalReview.lastLesson, step: "brief")
     press("right enter right down right", &app)
     return app
   }
+
   private func playRound(_ app: inout App) {
     for line in ["set bet nothing", "next", "seek 120s", "next", "next"] { run(line, &app) }
   }
 
   @Test(.long)
-  func `arrows add parts, the picture shows only those, and time stands still meanwhile`() throws {
+  func `arrow keys add components, only those are drawn, and time doesn't advance`() throws {
     var app = try chat()
     let screen = screen(&app)
     #expect(
@@ -41,14 +45,16 @@ import Testing
     run("seek 5s", &app)
     #expect(app.play?.session.now == .zero)
   }
-  @Test(.long) func `a design goes from round to round, and there is no fourth round`() throws {
+
+  @Test(.long) func `a design carries over between rounds, and there are only three`() throws {
     var app = try chat()
-    for next in ["design-2", "design-3", "trade-off"] {
+    for nextStep in ["design-2", "design-3", "trade-off"] {
       playRound(&app)
-      #expect(app.play?.lesson?.step.id == next)
+      #expect(app.play?.lesson?.step.id == nextStep)
       #expect(app.play?.world.global("cost") == .int(7) && app.play?.world.global("brief") == .text("chat"))
     }
   }
+
   @Test(.long) func `going back to a skipped test keeps that round's design and bet`() throws {
     var app = try chat()
     for line in ["set bet nothing", "next", "next", "next"] { run(line, &app) }
@@ -57,12 +63,14 @@ import Testing
     try #require(app.play?.lesson?.step.id == "test-1")
     #expect(app.play?.world.global("bet") == .text("nothing") && app.play?.world.global("cost") == .int(7))
   }
-  @Test(.long) func `the test plays to its end without a pause, though the last user comes earlier`() throws {
+
+  @Test(.long) func `the test plays to the end without pausing, even after the last user arrives`() throws {
     var app = try chat()
     for line in ["set bet nothing", "next", "seek 115s", "play"] { run(line, &app) }
     for _ in 0..<200 { app.tick(.milliseconds(33)) }
     #expect(app.play?.lesson?.stage == .done)
   }
+
   @Test(.long) func `Enter starts the test, and a second Enter runs it to its end`() throws {
     var app = try chat()
     for line in ["set bet nothing", "next"] { run(line, &app) }
@@ -72,22 +80,24 @@ import Testing
     while app.isWorking { app.work() }
     #expect(app.play?.lesson?.step.id == "test-1" && app.play?.lesson?.stage == .done)
   }
-  @Test(.long) func `a design is still there when the lesson is opened again`() throws {
+
+  @Test(.long) func `a design survives reopening the lesson`() throws {
     var app = try chat()
     app.close()
     app = home.app()
     try app.open(lesson: FinalReview.lastLesson)
     #expect(app.play?.world.global("cost") == .int(7))
   }
-  @Test(.long) func `somebody else sees the same run and the learner's words`() throws {
+
+  @Test(.long) func `a shared recording replays the same run with the learner's note`() throws {
     var app = try chat()
     press("down right down right", &app)
     playRound(&app)
     #expect(app.play?.lesson?.step.id == "trade-off")
     run("note too short", &app)
     #expect(app.play?.lesson?.stage == .open)
-    let words = #"In a cut it's "old" # posts | for Zoë, because silence is worse."#
-    run("note \(words)", &app)
+    let note = #"In a cut it's "old" # posts | for Zoë, because silence is worse."#
+    run("note \(note)", &app)
     let goals = try #require(app.play?.lesson?.goalCount(stretch: false))
     #expect(app.play?.lesson?.stage == .done && goals.reached == goals.total)
     let path = home.files.recordings + "/given"
@@ -95,11 +105,12 @@ import Testing
     run("save-run \(path)", &app)
     let recording = try home.files.read(path, systems: app.shelf.systems).recording
     app.replay(try #require(recording.runs.last), of: recording)
-    #expect(app.play?.status == "Note: \(words)")
+    #expect(app.play?.status == "Note: \(note)")
     run("seek end", &app)
     #expect(app.play?.world.digest == digest)
   }
-  @Test(.long) func `twelve questions end the course, and how sure one is can be corrected there`() throws {
+
+  @Test(.long) func `the course ends with twelve questions, whose confidence rating can be changed`() throws {
     var app = try chat()
     press("down right down right", &app)
     playRound(&app)
@@ -110,7 +121,7 @@ import Testing
     #expect(app.menu.rows.contains { $0.item == .finalReview })
   }
 
-  /// Skips to the last page, and returns what it says.
+  /// Skips to the last page and returns its view.
   private func ending(_ app: inout App) throws -> LessonView {
     for _ in 0..<60 where app.play?.lesson?.isFinished == false {
       run(app.play?.lesson?.isQuestionOpen == true ? "answer 1 sure 1" : "next", &app)
@@ -118,6 +129,7 @@ import Testing
     let play = try #require(app.play)
     return LessonView(try #require(play.lesson), session: play.session)
   }
+
   private var state: Lessons.Progress.State {
     home.files.progressFile.read().progress.state(of: FinalReview.lastLesson)
   }
@@ -134,6 +146,7 @@ import Testing
     #expect(
       screen.contains("Not passed") && screen.contains("retry") && !screen.contains("done"), "\(screen)")
   }
+
   @Test(.long) func `a good design that was never tested to the end doesn't pass`() throws {
     var app = try chat()
     press("down right down right", &app)
@@ -142,6 +155,7 @@ import Testing
     let view = try ending(&app)
     #expect(view.isFailed && view.tally.first?.contains("Not tested") == true && state != .done)
   }
+
   @Test(.long) func `a design that meets its SLOs passes, even after a break`() throws {
     var app = try chat()
     press("down right down right", &app)
@@ -153,13 +167,14 @@ import Testing
     #expect(!view.isFailed && state == .done)
     #expect(view.tally.count == 4 && view.tally.allSatisfy { $0.contains("met") }, "\(view.tally)")
   }
+
   @Test(.long) func `the test has crashes even if the design turned them off`() throws {
     var app = try chat()
     for line in ["set crashes off", "set bet nothing", "next"] { run(line, &app) }
     #expect(app.play?.lesson?.step.id == "test-1" && app.play?.world.global("crashes") == .bool(true))
   }
 
-  @Test func `the card says what was done, when, and with how many hints`() throws {
+  @Test func `the progress card lists completed lessons, dates and hints`() throws {
     let progress = try Progress(
       parsing: """
         netsplit progress 4

@@ -1,7 +1,7 @@
 @testable import App
 @testable import Views
 
-/// Only tests may reach into a panel. The program knows panels by their protocol alone.
+/// Access to concrete panels for tests. The app itself only uses the `Panel` protocol.
 extension Play {
   subscript<P: Panel>(_ type: P.Type) -> P {
     get { P.id.index.flatMap { workspace.panels[$0] as? P } ?? P() }

@@ -8,9 +8,9 @@ import Testing
 @testable import App
 @testable import Views
 
-/// What the panels beside the cluster promise to a reader.
+/// The history, charts, events and runs panels, and the overlays that cover them.
 @Suite struct PanelTests {
-  /// A read that misses an acknowledged write, and an innocent write 100 ms later by the same client.
+  /// Returns a run with a stale read, followed 100 ms later by a harmless write from the same client.
   private static func broken(_ size: Size) throws -> Play {
     var play = try Play.free("heartbeat-failover", seed: 4, size)
     for line in [
@@ -20,6 +20,7 @@ import Testing
     ] { _ = play.run(line: line) }
     return play
   }
+
   private static func history(_ play: Play) throws -> (canvas: Canvas, rect: Rect, rows: [String]) {
     let canvas = play.drawn()
     let rect = try #require(play.layout[.history])
@@ -30,40 +31,43 @@ import Testing
   }
 
   @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
-  func `what breaks the order is listed first, its bar is seen, and the verdict is red`(_ size: Size) throws {
+  func `a linearizability violation is listed first, and its bar and the verdict are red`(_ size: Size) throws
+  {
     let (canvas, rect, rows) = try Self.history(Self.broken(size))
-    let listed = rows.filter { $0.contains("→") || $0.contains("ok ") }
-    #expect(listed.first?.contains("!! east  read cart=1") == true, "\(rows)")
-    let bad = Theme().style(.bad)
+    let operationRows = rows.filter { $0.contains("→") || $0.contains("ok ") }
+    #expect(operationRows.first?.contains("!! east  read cart=1") == true, "\(rows)")
+    let errorStyle = Theme().style(.bad)
     let title = canvas.rows[rect.y].unicodeScalars.map { $0 }
-    let place = try #require((rect.x..<rect.maxX).last { title[$0] == "z" })
-    #expect(canvas[Point(place, rect.y)].style.foreground == bad.foreground)
-    let bars = (rect.y..<rect.maxY).flatMap { y in
+    let verdictColumn = try #require((rect.x..<rect.maxX).last { title[$0] == "z" })
+    #expect(canvas[Point(verdictColumn, rect.y)].style.foreground == errorStyle.foreground)
+    let cells = (rect.y..<rect.maxY).flatMap { y in
       (rect.x..<rect.maxX).map { canvas[Point($0, y)] }
     }
-    #expect(bars.contains { $0.scalar == "├" && $0.style.foreground == bad.foreground })
+    #expect(cells.contains { $0.scalar == "├" && $0.style.foreground == errorStyle.foreground })
     #expect(rows.contains { $0.contains("not linearizable") })
   }
 
-  @Test func `arrows go through the operations, from the one that breaks the order on`() throws {
+  @Test func `arrow keys step through the operations, starting at the violation`() throws {
     var play = try Self.broken(Size(100, 30))
-    let selected = play.selection
+    let selection = play.selection
     _ = play.update(.down)
     #expect(play.status.hasPrefix("Read cart -> [1] by east started after write cart book"), "\(play.status)")
-    var seen: [String] = []
+    var visitedOperations: [String] = []
     for _ in 0..<4 {
       _ = play.update(.down)
-      seen.append(play[HistoryPanel.self].operationUnderCursor(in: play.context)?.spoken ?? "")
+      visitedOperations.append(play[HistoryPanel.self].operationUnderCursor(in: play.context)?.spoken ?? "")
       let rows = try Self.history(play).rows
-      #expect(rows.contains { $0.contains("►") && $0.contains((seen.last ?? "?").prefix(9)) }, "\(rows)")
+      #expect(
+        rows.contains { $0.contains("►") && $0.contains((visitedOperations.last ?? "?").prefix(9)) },
+        "\(rows)")
     }
-    #expect(seen == ["write cart 1", "write cart book", "write cart lamp", "read cart=1 book"])
+    #expect(visitedOperations == ["write cart 1", "write cart book", "write cart lamp", "read cart=1 book"])
     _ = play.update(.down)
     #expect(play.status.hasPrefix("Last: "))
-    #expect(play.selection == selected, "the cluster's selection stays")
+    #expect(play.selection == selection, "the cluster's selection is unchanged")
   }
 
-  @Test func `y says why an operation ended, and Enter goes there`() throws {
+  @Test func `y explains how an operation ended, and Enter jumps there`() throws {
     var play = try Self.broken(Size(100, 30))
     for key in [Key.down, .down, .character("y")] { _ = play.update(key) }
     #expect(play.status.hasPrefix("west: write cart 1, sent at 1.000 s, ok from n1 at 1.002 s."))
@@ -76,15 +80,15 @@ import Testing
     #expect(read.spoken == "read cart=1" && read.returned == play.world.now)
   }
 
-  @Test func `operations of one client that overlap have rows of their own`() {
+  @Test func `a client's overlapping operations get separate rows`() {
     let roster = Roster(
       nodes: ["n1"], clients: [Client(name: "c", near: "n1"), Client(name: "d", near: "n1")])
     func operation(_ number: Int, _ client: Int, _ from: Int64, _ to: Int64?) -> Operation {
       Scenes.write(number, client: client, node: 0, ["write", "x", "\(number)"], from: from, to: to, .ok)
     }
-    let all = [operation(0, 1, 0, 4000), operation(1, 2, 500, 900), operation(2, 1, 1000, 3000)]
+    let operations = [operation(0, 1, 0, 4000), operation(1, 2, 500, 900), operation(2, 1, 1000, 3000)]
     var canvas = Canvas(Size(60, 12))
-    HistoryPane(all, roster: roster, now: Scenes.at(6000), theme: Theme()).draw(
+    HistoryPane(operations, roster: roster, now: Scenes.at(6000), theme: Theme()).draw(
       on: &canvas, in: Rect(canvas.size))
     let bars = canvas.rows.dropFirst().prefix(3)
     #expect(bars.allSatisfy { $0.contains("├") } && !canvas.rows[4].contains("├"), "\(canvas.rows)")
@@ -94,12 +98,12 @@ import Testing
   // MARK: Charts
 
   @Test(.long, arguments: GlyphLevel.allCases)
-  func `the cursor of the charts changes no height`(_ level: GlyphLevel) throws {
+  func `the chart cursor doesn't change the height of any bar`(_ level: GlyphLevel) throws {
     var play = try Play.free("queue-server", seed: 3, Size(140, 40))
     for line in ["seek 42s", "view charts"] { _ = play.run(line: line) }
     let theme = Theme(.dark, glyphs: level)
     let rect = try #require(play.layout[.chart])
-    // What a frame has no time for is read first.
+    // Finish loading the data that didn't fit in one frame's time budget.
     while play.isReading { play.refreshPanels() }
     let before = play.drawn(theme)
     for _ in 0..<6 { _ = play.update(.left) }
@@ -113,7 +117,7 @@ import Testing
     }
   }
 
-  @Test func `what the charts count is what the cluster says, and rates name their time`() throws {
+  @Test func `chart counts match the cluster, and rates state their time window`() throws {
     var play = try Play.free("heartbeat-failover", Size(200, 60))
     for line in ["seek 1s", "op west write cart 1", "op east write cart 2", "seek 1010ms", "view charts"] {
       _ = play.run(line: line)
@@ -130,7 +134,7 @@ import Testing
     #expect(text.last?.contains("counts are live, others for") == true)
   }
 
-  @Test func `load says how many nodes it leaves out`() throws {
+  @Test func `the load chart says how many nodes it omits`() throws {
     let nodes = (1...9).map { "n\($0)" }
     var play = Play(
       Session(
@@ -141,17 +145,18 @@ import Testing
     _ = play.run(line: "seek 2s")
     var canvas = Canvas(Size(100, 12))
     play[ChartsPanel.self].pane(in: play.context, Theme()).draw(on: &canvas, in: Rect(canvas.size))
-    let shown = canvas.rows.filter { row in nodes.contains { row.contains(" \($0) ") } }.count
+    let visibleCount = canvas.rows.filter { row in nodes.contains { row.contains(" \($0) ") } }.count
     #expect(
-      shown < 9 && canvas.rows.contains { $0.contains("and \(9 - shown) more nodes") }, "\(canvas.rows)")
+      visibleCount < 9 && canvas.rows.contains { $0.contains("and \(9 - visibleCount) more nodes") },
+      "\(canvas.rows)")
     canvas = Canvas(Size(100, 40))
     play[ChartsPanel.self].pane(in: play.context, Theme()).draw(on: &canvas, in: Rect(canvas.size))
     #expect(!canvas.rows.contains { $0.contains("more nodes") })
   }
 
-  // MARK: What lies over the run
+  // MARK: Overlays
 
-  @Test func `help tells the line that would be run, or that it is an example`() throws {
+  @Test func `help shows the command that Enter runs, or labels it as an example`() throws {
     var play = try Play.free("heartbeat-failover")
     for key in [Key.character("1"), .character("?")] { _ = play.update(key) }
     for scalar in "wipe".unicodeScalars { _ = play.update(.character(scalar)) }
@@ -159,19 +164,19 @@ import Testing
     #expect(text.contains("Press Enter to run it, or type :crash n1 wipe"), "\(text)")
     _ = play.update(.enter)
     #expect(play.world.node(NodeID(0)).condition == .down)
-    guard case .help = play.overlay else {
-      let free = try Play.free("truetime")
-      let rows = free.paneRows(of: Help(.palette))
-      let op = try #require(rows.first { $0.command.hasPrefix("op ") })
-      #expect(op.isExample && op.line.hasPrefix("e.g. :op "))
-      let asker = op.command.split(separator: " ")[1]
-      #expect(free.roster.names.contains(String(asker)), "\(op.command)")
+    if case .help = play.overlay {
+      Issue.record("help is still open")
       return
     }
-    Issue.record("help is still open")
+    let truetime = try Play.free("truetime")
+    let rows = truetime.paneRows(of: Help(.palette))
+    let requestRow = try #require(rows.first { $0.command.hasPrefix("op ") })
+    #expect(requestRow.isExample && requestRow.line.hasPrefix("e.g. :op "))
+    let sender = requestRow.command.split(separator: " ")[1]
+    #expect(truetime.roster.names.contains(String(sender)), "\(requestRow.command)")
   }
 
-  @Test func `every line that help would run is one`() throws {
+  @Test func `every command that help can run parses`() throws {
     for system in ["heartbeat-failover", "queue-server", "truetime", "ping-stream"] {
       var play = try Play.free(system)
       _ = play.run(line: "seek 1s")
@@ -183,7 +188,7 @@ import Testing
     }
   }
 
-  @Test func `the list of keys has a heading for each kind, and none once something is typed`() throws {
+  @Test func `the key list has one heading per category, and none while filtered`() throws {
     var play = try Play.free("heartbeat-failover", Size(100, 60))
     _ = play.update(.character("?"))
     let headings = play.paneRows(of: Help(.keys)).compactMap(\.heading)
@@ -195,42 +200,44 @@ import Testing
   }
 
   @Test(arguments: ["?", "i", "a", "ctrl-p"])
-  func `what lies behind a dialog stands back, and the footer is the dialog's`(_ key: String) throws {
+  func `a dialog dims the background and takes over the footer`(_ key: String) throws {
     var play = try Play.free("heartbeat-failover", Size(140, 40))
     _ = play.run(line: "seek 1s")
     _ = play.update(try #require(Key(key)))
     let canvas = play.drawn()
     let theme = Theme()
-    let tape = try #require(play.layout[.timeline])
-    for x in tape.x..<tape.maxX { #expect(canvas[Point(x, tape.y)].style == theme.palette.behind) }
+    let timeline = try #require(play.layout[.timeline])
+    for x in timeline.x..<timeline.maxX {
+      #expect(canvas[Point(x, timeline.y)].style == theme.palette.behind)
+    }
     let footer = try #require(canvas.rows.last)
     #expect(footer.contains("esc") && !footer.contains("crash"), "\(footer)")
   }
 
-  @Test func `a wrong line at the prompt covers the tape by a box, not by half`() throws {
+  @Test func `a prompt error appears in a box and leaves the rest of the timeline intact`() throws {
     var play = try Play.free("heartbeat-failover", Size(100, 30))
     let before = play.drawn()
-    let tape = try #require(play.layout[.timeline])
+    let timeline = try #require(play.layout[.timeline])
     _ = play.update(.character(":"))
     for scalar in "crash n9".unicodeScalars { _ = play.update(.character(scalar)) }
     _ = play.update(.enter)
     let canvas = play.drawn()
     let status = try #require(play.layout[.status])
     #expect(canvas.rows[status.y].hasPrefix(" :crash n9"))
-    let place = try #require(canvas.rows[status.y - 1].unicodeScalars.firstIndex(of: "▼"))
+    let pointerIndex = try #require(canvas.rows[status.y - 1].unicodeScalars.firstIndex(of: "▼"))
     let column = canvas.rows[status.y - 1].unicodeScalars.distance(
-      from: canvas.rows[status.y - 1].unicodeScalars.startIndex, to: place)
-    #expect(canvas[Point(column, status.y)].scalar == "n", "it points at the name")
-    for y in tape.y..<tape.maxY {
-      let corner = Point(tape.maxX - 1, y)
-      #expect(canvas[corner] == before[corner], "what the box leaves is as it was")
+      from: canvas.rows[status.y - 1].unicodeScalars.startIndex, to: pointerIndex)
+    #expect(canvas[Point(column, status.y)].scalar == "n", "the box points at the unknown name")
+    for y in timeline.y..<timeline.maxY {
+      let corner = Point(timeline.maxX - 1, y)
+      #expect(canvas[corner] == before[corner], "cells outside the box are unchanged")
     }
   }
 
   // MARK: Events, runs, chaos
 
   @Test(arguments: [Size(80, 34), Size(100, 30), Size(200, 60)])
-  func `both ends of a message are seen however long their names are`(_ size: Size) throws {
+  func `a message's sender and receiver are both visible, however long their names`(_ size: Size) throws {
     let names = ["amsterdam_replica", "frankfurt_primary", "singapore_archive"]
     var play = Play(
       Session(
@@ -250,7 +257,7 @@ import Testing
     }
   }
 
-  @Test func `what chaos found is grouped by promise, the smallest plan first, and says where it stopped`()
+  @Test func `chaos results are grouped by guarantee, smallest plan first, and show how many plans ran`()
     throws
   {
     var play = try Play.free("replicated-kv")
@@ -265,10 +272,10 @@ import Testing
     var groups: [String] = []
     var sizes: [Int] = []
     for row in choice.rows {
-      let promise = row.detail.split(separator: " (").first.map(String.init) ?? ""
+      let guarantee = row.detail.split(separator: " (").first.map(String.init) ?? ""
       let size = try #require(row.title.split(separator: " ").dropFirst(2).first.flatMap { Int($0) })
-      if groups.last != promise {
-        groups = groups + [promise]
+      if groups.last != guarantee {
+        groups.append(guarantee)
         sizes = []
       }
       #expect(size >= sizes.last ?? 0, "\(choice.rows.map(\.title))")
@@ -278,7 +285,7 @@ import Testing
     #expect(Golden.text(play.drawn()).contains("Smallest plans are first"))
   }
 
-  @Test func `the table of runs says what the selected run is made of, and what differs`() throws {
+  @Test func `the runs table lists the selected run's commands and how the current run differs`() throws {
     var play = try CompareTests.scene(Size(100, 30))
     for line in ["compare off", "view runs"] { _ = play.run(line: line) }
     _ = play.update(.up)
@@ -288,7 +295,7 @@ import Testing
     #expect(text.contains("≠   0.000  set rule majority"), "\(text)")
   }
 
-  @Test func `a mark that only one run has reached is said where it is`() throws {
+  @Test func `jumping to a marker that only one run has names the run and the time`() throws {
     var play = try Play.free("heartbeat-failover", Size(100, 30))
     for line in [
       "seek 2s", "bookmark short", "seek 5s", "crash n1", "seek 6s", "bookmark long", "compare short long",

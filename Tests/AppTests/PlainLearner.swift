@@ -6,13 +6,14 @@ import Sessions
 @testable import App
 @testable import Views
 
-/// Somebody who takes lessons line by line and knows their answers and solutions.
+/// A simulated learner who takes lessons in plain mode and knows every answer and solution.
 final class PlainLearner {
   var lesson: PlainLesson
-  /// What was typed, and what was printed.
+  /// The lines typed so far.
   private(set) var typed: [String] = []
+  /// Everything printed so far, including the echoed input.
   private(set) var transcript: [String] = []
-  /// The paragraphs of the pages that were taken.
+  /// The paragraphs of every page visited so far.
   private(set) var paragraphs: [Paragraph] = []
 
   init(_ app: App, width: Int = PlainText.comfortableWidth) {
@@ -24,16 +25,16 @@ final class PlainLearner {
   var play: Play? { lesson.app.play }
   var isFinished: Bool { run?.isFinished == true }
 
-  /// Types a line; gives what answers it.
+  /// Types a line and returns the response.
   @discardableResult
   func type(_ line: String) -> [String] {
-    let answer = lesson.take(line)
+    let response = lesson.take(line)
     typed.append(line)
-    transcript += ["> " + lesson.echo(line)] + answer
-    return answer
+    transcript += ["> " + lesson.echo(line)] + response
+    return response
   }
 
-  /// The lines that take the learner off the present page, everything right.
+  /// The input that completes the current page correctly.
   private var lines: [String] {
     guard let run else { return [] }
     switch run.page.task {
@@ -53,45 +54,51 @@ final class PlainLearner {
     }
   }
 
-  /// The commands of a solution, each at its time, and the time until its end.
+  /// Returns the input that plays a solution: a seek before each command, and a final seek to its end.
   private func played(_ solution: Solution) -> [String] {
     guard let play else { return [] }
     let commands = solution.script.commands.map { ($0.position.instant, play.text.print($0.content)) }
-    // A solution names what is looked at by the command's verb alone.
+    // Solutions record view commands by name only, so supply a node for `node-view`.
     let node = play.world.roster.nodes.last ?? ""
     let views = solution.views.map { view in
       (view.position.instant, view.content == "node_view" ? "node-view \(node)" : Verbs.typed(view.content))
     }
     let claims = solution.claims.map { ($0.position.instant, $0.content.text) }
     let bookmarks = solution.bookmarks.map { ($0.position.instant, "bookmark \($0.content)") }
-    let all = (commands + views + claims + bookmarks).enumerated().sorted {
-      ($0.element.0, $0.offset) < ($1.element.0, $1.offset)
+    let actions: [(time: Instant, line: String)] = commands + views + claims + bookmarks
+    let orderedActions = actions.enumerated().sorted {
+      ($0.element.time, $0.offset) < ($1.element.time, $1.offset)
     }
-    let lines = all.flatMap { ["seek \(($0.element.0 - .zero).text)", $0.element.1] }
-    return lines + (solution.script.until.map { ["seek \(($0.instant - .zero).text)"] } ?? [])
+    var lines = orderedActions.flatMap { ["seek \(($0.element.time - .zero).text)", $0.element.line] }
+    if let end = solution.script.until { lines.append("seek \((end.instant - .zero).text)") }
+    return lines
   }
 
-  /// Goes on to the page after the present one. False when it is still the same after all that is known.
+  /// Completes the current page. Returns false if that didn't advance the lesson.
   func takePage() -> Bool {
-    let before = run.map { [$0.stepIndex, $0.pageIndex] }
+    let startPosition = run.map { [$0.stepIndex, $0.pageIndex] }
     if let run, let play { paragraphs += run.prose(in: play.session) }
     for line in lines {
       type(line)
-      // A pause of the lesson stops it on its way.
+      // The lesson can pause a seek partway, so repeat it until it arrives.
       for _ in 0..<10 where line.hasPrefix("seek ") && !hasReached(line) { type(line) }
-      if isFinished || run.map({ [$0.stepIndex, $0.pageIndex] }) != before { return true }
+      if isFinished || run.map({ [$0.stepIndex, $0.pageIndex] }) != startPosition { return true }
     }
     return false
   }
 
   private func hasReached(_ line: String) -> Bool {
-    guard let play, var reader = try? TokenReader(String(line.dropFirst(5))), let time = try? reader.time()
+    guard let play, var reader = try? TokenReader(String(line.dropFirst("seek ".count))),
+      let time = try? reader.time()
     else { return true }
     return play.session.now >= .zero + time
   }
 
+  /// Completes every remaining page. Returns whether the lesson finished.
   func takeLesson() -> Bool {
-    for _ in 0..<200 where !isFinished { if !takePage() { return false } }
+    for _ in 0..<200 where !isFinished {
+      guard takePage() else { return false }
+    }
     return isFinished
   }
 }

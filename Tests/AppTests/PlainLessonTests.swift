@@ -10,11 +10,11 @@ import Testing
 @testable import App
 @testable import Views
 
-/// Lessons taken line by line, without a screen.
+/// Lessons in plain mode, which reads and prints lines instead of drawing a screen.
 @Suite struct PlainLessonTests {
   typealias Home = AppFlowTests.Home
 
-  /// The ids of all lessons of the course.
+  /// The ID of every lesson in the course.
   static let ids: [String] = Home().app().shelf.course.map(\.id)
 
   static func learner(_ home: Home, _ id: String, step: String? = nil, width: Int = 72) throws -> PlainLearner
@@ -24,12 +24,12 @@ import Testing
     return PlainLearner(app, width: width)
   }
 
-  @Test func `there are lessons to take`() { #expect(Self.ids.count >= 3) }
+  @Test func `the course has lessons`() { #expect(Self.ids.count >= 3) }
 
-  /// All lessons are taken at the narrowest width, where a line is most likely not to fit.
+  /// Every lesson runs at the narrowest width, where lines are most likely to overflow.
   @Test(
     .long, arguments: ids.map { ($0, 20) } + ids.prefix(isSweep ? .max : 3).flatMap { [($0, 40), ($0, 72)] })
-  func `a lesson is taken to its end, in lines of ASCII that fit and move no cursor`(
+  func `a lesson can be finished, and prints only plain ASCII lines that fit the width`(
     _ id: String, _ width: Int
   ) throws {
     let home = Home()
@@ -51,63 +51,65 @@ import Testing
     let outcomes = run.lesson.steps.flatMap(Page.pages).flatMap(\.prose).filter { paragraph in
       paragraph.after != nil || paragraph.spans.contains { if case .live = $0 { true } else { false } }
     }
-    #expect(outcomes.filter { !learner.paragraphs.contains($0) }.map(\.spans.first) == [], "left out")
+    #expect(
+      outcomes.filter { !learner.paragraphs.contains($0) }.map(\.spans.first) == [],
+      "these outcomes were never shown")
     let ending = learner.transcript.reversed().prefix { !$0.hasPrefix("> ") }.reversed()
-    // A narrow line can end anywhere in the title.
-    let done = "Lesson done: \(run.lesson.header.title.prefix(20))"
-    #expect(ending.joined().replacing(" ", with: "").contains(done.replacing(" ", with: "")))
+    // At narrow widths, the title can wrap anywhere.
+    let doneMessage = "Lesson done: \(run.lesson.header.title.prefix(20))"
+    #expect(ending.joined().replacing(" ", with: "").contains(doneMessage.replacing(" ", with: "")))
     #expect(home.files.progressFile.read().progress.state(of: id) == .done)
     #expect(learner.lesson.farewell.isEmpty)
     learner.type("")
     #expect(learner.lesson.isOver)
   }
 
-  /// A sweep takes all lessons. The digests of all systems are compared in every run.
+  /// Samples every tenth lesson except in a sweep, since the digest tests already cover every system.
   @Test(.long, arguments: ids.enumerated().filter { isSweep || $0.offset % 10 == 0 }.map(\.element))
-  func `the same lines say the same`(_ id: String) throws {
+  func `the same input produces the same transcript`(_ id: String) throws {
     let learner = try Self.learner(Home(), id)
-    let again = try Self.learner(Home(), id)
+    let secondLearner = try Self.learner(Home(), id)
     #expect(learner.takeLesson())
-    for line in learner.typed { again.type(line) }
-    #expect(again.transcript == learner.transcript)
+    for line in learner.typed { secondLearner.type(line) }
+    #expect(secondLearner.transcript == learner.transcript)
   }
 
-  @Test func `a listener is told the numbers of events, and labels two of them by these`() throws {
+  @Test func `events are numbered, and label accepts those numbers`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system", step: "act")
     for line in ["op user write greeting moin", "seek 200ms"] { learner.type(line) }
-    let told = learner.type("events n1")
-    #expect(told.first == "n1 1, at 0.000s: n1 starts." && told.count > 3, "\(told)")
+    let eventLines = learner.type("events n1")
+    #expect(eventLines.first == "n1 1, at 0.000s: n1 starts." && eventLines.count > 3, "\(eventLines)")
     #expect(learner.type("events n9") == ["No node or client named \"n9\"; did you mean \"n1\"?"])
-    let answer = learner.type("label n1 1 n1 2 before").joined(separator: " ")
-    #expect(answer == "Right: A is before B: both happened on n1, one after the other.")
+    let response = learner.type("label n1 1 n1 2 before").joined(separator: " ")
+    #expect(response == "Right: A is before B: both happened on n1, one after the other.")
     #expect(learner.type("label n2 1 n1 2 after").joined(separator: " ").hasPrefix("No: A "))
     #expect(learner.type("label before").joined(separator: " ").contains("Right: A is after B") == false)
     #expect(learner.run?.evidence.claims.first?.isRight == true)
   }
 
-  @Test func `the first lesson reads as it is kept`() throws {
+  @Test func `the first lesson matches its golden transcript`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system")
     #expect(learner.takeLesson())
     try Golden.check(
       learner.transcript.joined(separator: "\n") + "\n", "plain-hello-nodes-72.txt")
   }
 
-  @Test func `who stops in the middle goes on at that step, with the answers given`() throws {
+  @Test func `a lesson resumes at the same step, with its answers`() throws {
     let home = Home()
     let learner = try Self.learner(home, "what-is-a-distributed-system")
     for _ in 0..<20 where learner.run?.step.id != "see" { #expect(learner.takePage()) }
     let run = try #require(learner.run)
     #expect(run.step.id == "see")
-    let place = "\(run.stepIndex + 1) of \(run.lesson.steps.count)"
-    #expect(learner.lesson.farewell.joined(separator: " ").contains("to resume at step \(place)"))
+    let position = "\(run.stepIndex + 1) of \(run.lesson.steps.count)"
+    #expect(learner.lesson.farewell.joined(separator: " ").contains("to resume at step \(position)"))
     learner.lesson.close()
-    let again = try Self.learner(home, "what-is-a-distributed-system")
-    #expect(again.run?.step.id == "see" && again.run?.answer(to: "p1")?.sure == 3)
-    #expect(again.transcript.contains("Step \(place): \(run.step.title)"))
-    #expect(again.transcript.contains("Resuming where you left off. Type previous to go back."))
+    let returningLearner = try Self.learner(home, "what-is-a-distributed-system")
+    #expect(returningLearner.run?.step.id == "see" && returningLearner.run?.answer(to: "p1")?.sure == 3)
+    #expect(returningLearner.transcript.contains("Step \(position): \(run.step.title)"))
+    #expect(returningLearner.transcript.contains("Resuming where you left off. Type previous to go back."))
   }
 
-  @Test func `a page that starts playing on the screen waits for play`() throws {
+  @Test func `a page that autoplays on the screen waits for the play command`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system")
     #expect(learner.run?.page.allowed?.startsPlaying == true)
     for line in ["help", "2", "reset step", "status"] {
@@ -119,26 +121,28 @@ import Testing
     #expect(now > Instant.zero && now <= Instant(microseconds: 5_000_000))
   }
 
-  @Test func `a wrong answer is told with its reason once the run has shown it`() throws {
+  @Test func `a wrong prediction is explained once the run has played`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system", step: "predict")
     #expect(learner.type("9") == ["There are 4 options here."])
     #expect(learner.type("1") == ["Press Enter to submit your answer."])
     #expect(learner.type("esc") == ["Selection cleared."])
     #expect(learner.type("answer 7 sure 1") == ["There are 4 options here."])
     let options = try #require(learner.run?.question("p1")).options
-    let wrong = try #require(options.first { !$0.isRight && !$0.reason.isEmpty })
-    let place = (options.firstIndex(of: wrong) ?? 0) + 1
-    #expect(learner.type("answer \(place) sure 3").joined(separator: " ").contains("You said: \(wrong.text)"))
+    let wrongOption = try #require(options.first { !$0.isRight && !$0.reason.isEmpty })
+    let number = (options.firstIndex(of: wrongOption) ?? 0) + 1
+    #expect(
+      learner.type("answer \(number) sure 3").joined(separator: " ").contains("You said: \(wrongOption.text)")
+    )
     let text = learner.type("").joined(separator: " ")
     #expect(text.contains("Not quite.") && learner.run?.answer(to: "p1")?.sure == 3)
-    #expect(text.contains("\(place). \(wrong.text) (wrong, your answer)"), "\(text)")
-    let right = try #require(options.first { $0.isRight })
-    #expect(text.contains("\(right.text) (right)"), "\(text)")
-    let reason = PlainText().lines(of: [wrong.reason]).joined().replacing(" ", with: "")
+    #expect(text.contains("\(number). \(wrongOption.text) (wrong, your answer)"), "\(text)")
+    let correctOption = try #require(options.first { $0.isRight })
+    #expect(text.contains("\(correctOption.text) (right)"), "\(text)")
+    let reason = PlainText().lines(of: [wrongOption.reason]).joined().replacing(" ", with: "")
     #expect(text.replacing(" ", with: "").contains(reason), "\(text)")
   }
 
-  @Test func `an error is worded as in the prompt`() throws {
+  @Test func `errors use the same wording as the full-screen prompt`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system", step: "act")
     for line in [
       "crash n9", "seek", "op user", "partition n1", "node-view n9", "answer 1", "crash n1 n2", "cut n1",
@@ -155,7 +159,7 @@ import Testing
     #expect(learner.type("  :crash   n1 ").contains { $0.hasPrefix("n1 is down") })
   }
 
-  @Test func `a key of the screen does here what it does there, and lists are numbered`() throws {
+  @Test func `full-screen shortcuts work as input, and pickers become numbered lists`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system", step: "act")
     #expect(learner.type("3").first?.hasPrefix("n3: role follower") == true)
     #expect(learner.type("V").contains { $0.hasPrefix("Showing only what n3 knows.") })
@@ -171,48 +175,49 @@ import Testing
       learner.type(" ").contains("Nothing else is scheduled. Make a move, or press > to skip ahead 1 s."))
   }
 
-  @Test func `play stops where something matters and repeats are counted`() throws {
+  @Test func `play stops at notable events and summarizes repeated ones`() throws {
     let learner = try Self.learner(Home(), "split-brain", step: "break")
-    let quiet = learner.type("play")
-    #expect(quiet.contains("... 46 heartbeats, 46 acks"))
-    #expect(quiet.last == "Nothing else of note up to 00:05.000.")
+    let quietOutput = learner.type("play")
+    #expect(quietOutput.contains("... 46 heartbeats, 46 acks"))
+    #expect(quietOutput.last == "Nothing else of note up to 00:05.000.")
     learner.type("seek 4s")
     learner.type("partition n1 west | rest")
-    let crown = learner.type("play")
+    let takeoverOutput = learner.type("play")
     let label = try #require(learner.run?.goal?.parts.first?.label)
-    #expect(crown.last == "Done: \(label).")
-    #expect(crown.contains("At 4.420s n2 takes over as primary in epoch 2."))
-    let step = learner.type("step")
-    #expect(step.count { $0.hasPrefix("At ") } >= 1 && !step.contains { $0.hasPrefix("...") })
+    #expect(takeoverOutput.last == "Done: \(label).")
+    #expect(takeoverOutput.contains("At 4.420s n2 takes over as primary in epoch 2."))
+    let stepOutput = learner.type("step")
+    #expect(stepOutput.count { $0.hasPrefix("At ") } >= 1 && !stepOutput.contains { $0.hasPrefix("...") })
   }
 
-  @Test func `status tells of nodes, messages, cuts, clients and the goal, and in fog only of one node`()
+  @Test func `status covers nodes, messages, partitions, clients and the goal, and respects the viewpoint`()
     throws
   {
     let learner = try Self.learner(Home(), "split-brain", step: "break")
     for line in ["seek 4s", "partition n1 west | rest", "op west write cart book"] { learner.type(line) }
     let text = learner.type("status").joined(separator: " ")
-    for words in [
+    for phrase in [
       "At 00:04.000 of the run alone", "n1: role primary, epoch 1", "west: a client near n1.",
       "The network is partitioned: n1 west | n2 n3 east.", "Settings: ",
       "- west>n1 write#1 arrives in", "west sent at 4.000s: write cart book; no answer yet.",
       "Goal, 0 of 3:",
     ] {
-      #expect(text.contains(words), "\(words) in \(text)")
+      #expect(text.contains(phrase), "\(phrase) in \(text)")
     }
     learner.type("node-view n3")
-    let fog = learner.type("status").joined(separator: " ")
+    let viewpointStatus = learner.type("status").joined(separator: " ")
     #expect(
-      fog.contains("Showing only what n3 knows.") && !fog.contains("n1: role") && !fog.contains("In flight"))
+      viewpointStatus.contains("Showing only what n3 knows.") && !viewpointStatus.contains("n1: role")
+        && !viewpointStatus.contains("In flight"))
     #expect(learner.type("status n1").contains { $0.contains("only knows what has reached it") })
     learner.type("node-view off")
-    let node = learner.type("status n1")
-    #expect(node.first == "n1, PRIM" || node.first?.hasPrefix("n1, ") == true)
-    #expect(node.contains { $0.hasPrefix("heartbeat: in ") })
+    let nodeStatus = learner.type("status n1")
+    #expect(nodeStatus.first == "n1, PRIM" || nodeStatus.first?.hasPrefix("n1, ") == true)
+    #expect(nodeStatus.contains { $0.hasPrefix("heartbeat: in ") })
     #expect(learner.type("status n9") == ["No node or client named \"n9\"; did you mean \"n1\"?"])
   }
 
-  @Test func `status names the links that are not as at the start`() throws {
+  @Test func `status lists the links that have changed`() throws {
     let roster = Roster(nodes: ["n1", "n2", "n3"])
     var play = Play(
       Session(
@@ -224,13 +229,13 @@ import Testing
     #expect(links[3].contains("clogged for 3"), "\(links)")
   }
 
-  @Test func `help lists every command that works here, page and events say things again`() throws {
+  @Test func `help lists the available commands, and page and events repeat earlier output`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system", step: "act")
     let help = learner.type("help").joined(separator: " ")
-    for words in [
+    for phrase in [
       "crash n2", "seek +1s", "bookmark alone", "hint", "replay alone", "reset step", "op user write",
     ] {
-      #expect(help.contains(words), "\(words)")
+      #expect(help.contains(phrase), "\(phrase)")
     }
     #expect(learner.type("?").joined(separator: " ") == help)
     learner.type("op user read greeting")
@@ -241,7 +246,7 @@ import Testing
     #expect(learner.type("page").contains("- open: \(label)"))
   }
 
-  @Test func `leaving, forgetting and a run that is restarted`() throws {
+  @Test func `restarting a step, resetting progress and quitting all work`() throws {
     let home = Home()
     let learner = try Self.learner(home, "what-is-a-distributed-system", step: "act")
     learner.type("crash n1")
@@ -253,27 +258,29 @@ import Testing
     #expect(farewell.hasPrefix("Progress has been reset. Your recordings are kept. A backup is saved as"))
     #expect(learner.lesson.isOver && home.files.progressFile.read().progress.isEmpty)
     for line in ["quit", "lessons"] {
-      let other = try Self.learner(home, "what-is-a-distributed-system")
-      other.type(line)
-      #expect(other.lesson.isOver && other.lesson.farewell.joined().contains("Progress saved"))
+      let newLearner = try Self.learner(home, "what-is-a-distributed-system")
+      newLearner.type(line)
+      #expect(newLearner.lesson.isOver && newLearner.lesson.farewell.joined().contains("Progress saved"))
     }
   }
 
-  @Test(.long, arguments: 1...3) func `hundreds of lines of anything trap nowhere`(_ seed: UInt64) throws {
+  @Test(.long, arguments: 1...3) func `hundreds of random lines never crash or overflow the width`(
+    _ seed: UInt64
+  ) throws {
     var random = Splitmix(seed)
     let ids = Self.ids
     let learner = try Self.learner(Home(), ids[random.next(ids.count)])
-    let words =
+    let inputs =
       CommandTable.rows.map(\.command) + CommandTable.rows.flatMap(\.keys).map(\.description)
       + PlainCommand.names + [
         "", " ", "1", "2", "3", "4", "status n1", "status message", "play", "é\u{301}", "#",
       ]
-    let leaving = ["quit", "lessons", "reset all", "q", "L", "ctrl-c"]
+    let exitCommands = ["quit", "lessons", "reset all", "q", "L", "ctrl-c"]
     for _ in 0..<300 {
-      let line = words[random.next(words.count)]
-      if leaving.contains(line) || learner.isFinished { continue }
-      let answer = learner.type(line)
-      #expect(answer.allSatisfy { $0.columns <= 72 })
+      let line = inputs[random.next(inputs.count)]
+      if exitCommands.contains(line) || learner.isFinished { continue }
+      let response = learner.type(line)
+      #expect(response.allSatisfy { $0.columns <= 72 })
     }
   }
 }

@@ -3,6 +3,7 @@ import Testing
 
 @testable import App
 
+/// Line editing at the command prompt.
 @Suite struct PromptEditingTests {
   /// Each case has the keys to press after typing `cut n1  né `, and the line afterward with | at the cursor.
   @Test(arguments: [

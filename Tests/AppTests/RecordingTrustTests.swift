@@ -21,19 +21,24 @@ import Testing
       while app.isWorking { app.work() }
     }
   }
+
   private func contents(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }
+
   private func edit(_ path: String, _ change: (String) -> String) throws {
-    let old = try contents(path)
-    try #require(change(old) != old, "the edit changes nothing")
-    try change(old).write(toFile: path, atomically: true, encoding: .utf8)
+    let original = try contents(path)
+    try #require(change(original) != original, "the edit changes nothing")
+    try change(original).write(toFile: path, atomically: true, encoding: .utf8)
   }
+
   private func lastRun(in path: String) throws -> Run {
     try #require(try home.files.read(path, systems: .netsplit).recording.runs.last)
   }
+
   private func isInSync(_ path: String) throws -> Bool? {
     let run = try lastRun(in: path)
     return run.digest?.matches(Playback(playing: run).world)
   }
+
   private func screen(of app: inout App) -> String { app.frame(Size(80, 24)).rows.joined(separator: "\n") }
 
   /// Records two seconds of free play with one crash, and returns the file's path.
@@ -48,12 +53,12 @@ import Testing
   // MARK: Digests
 
   @Test(arguments: Catalog.netsplit.all.filter { $0.schema.nodeCount != nil }.map(\.name))
-  func `a run with another number of nodes replays in sync`(_ name: String) throws {
+  func `a run with a different node count replays in sync`(_ name: String) throws {
     let system = try Catalog.netsplit.entry(named: name)
     let setting = try #require(system.schema.nodeCount)
-    let usual = system.schema.description.nodes.count
-    let other = setting.isInRange(.int(usual - 1)) ? usual - 1 : usual + 1
-    for counts in [[other], [usual], [usual, other]] {
+    let defaultCount = system.schema.description.nodes.count
+    let otherCount = setting.isInRange(.int(defaultCount - 1)) ? defaultCount - 1 : defaultCount + 1
+    for counts in [[otherCount], [defaultCount], [defaultCount, otherCount]] {
       // This is the scenario that `netsplit play --set` opens.
       let settings = counts.map { Command.set(parameter: setting.name, to: .int($0)) }
       let scenario = Scenario(
@@ -66,7 +71,7 @@ import Testing
     }
     var app = home.app()
     try app.open(system: name)
-    type("set \(setting.name) \(other)", "seek 300ms", in: &app)
+    type("set \(setting.name) \(otherCount)", "seek 300ms", in: &app)
     app.close()
     #expect(home.files.entries().count == 4)
     for entry in home.files.entries() {
@@ -91,12 +96,12 @@ import Testing
   // MARK: Changed models
 
   @Test(arguments: [
-    (isOlder: true, isAltered: false, says: "model has changed", title: "model changed"),
-    (isOlder: true, isAltered: true, says: "model has changed", title: "model changed"),
-    (isOlder: false, isAltered: true, says: "out of sync", title: "out of sync"),
+    (isOlder: true, isAltered: false, notice: "model has changed", title: "model changed"),
+    (isOlder: true, isAltered: true, notice: "model has changed", title: "model changed"),
+    (isOlder: false, isAltered: true, notice: "out of sync", title: "out of sync"),
   ])
-  func `a mismatch is shown, and resuming leaves the original as it was`(
-    _ sample: (isOlder: Bool, isAltered: Bool, says: String, title: String)
+  func `a mismatch is reported, and resuming leaves the original file unchanged`(
+    _ sample: (isOlder: Bool, isAltered: Bool, notice: String, title: String)
   ) throws {
     let path = try recordFreePlay()
     if sample.isOlder { try edit(path) { $0.replacing(#/version \d+/#, with: "version 1") } }
@@ -105,12 +110,14 @@ import Testing
 
     var app = home.app()
     app.replay(try lastRun(in: path), of: try home.files.read(path, systems: .netsplit).recording)
-    #expect(screen(of: &app).contains(sample.says))
+    #expect(screen(of: &app).contains(sample.notice))
     type("seek 1s", in: &app)
-    #expect(screen(of: &app).contains(sample.title), "the title bar outlasts the status line")
+    #expect(
+      screen(of: &app).contains(sample.title), "the title bar keeps the warning after the status line changes"
+    )
 
     try app.resume(path)
-    #expect(screen(of: &app).contains(sample.says))
+    #expect(screen(of: &app).contains(sample.notice))
     type("seek 3s", in: &app)
     app.close()
     #expect(try contents(path) == original)
@@ -172,14 +179,17 @@ import Testing
     That's all.
 
     """
+
   private var lessonPath: String { home.folder + "/lessons/01-networks-and-messages/01-edited.lesson.md" }
+
   private func appWithLesson() -> App {
     let places = LessonPlaces(folder: home.folder + "/lessons", environment: [:], workingFolder: home.folder)
     return App(
       files: home.files, shelf: LessonShelf(places, systems: .netsplit, panels: PanelInfo.lessonNames),
       theme: Theme())
   }
-  /// Leaves the lesson in the step `try` after a setting and a crash, and returns the recording's path.
+
+  /// Records the step `try` with one changed setting and one crash, and returns the recording's path.
   private func recordLesson() throws -> String {
     try FileManager.default.createDirectory(
       atPath: FilePath(lessonPath).removingLastComponent().string, withIntermediateDirectories: true)
@@ -191,10 +201,11 @@ import Testing
     return try #require(home.files.entries().first).path
   }
 
+  /// A text replacement in the lesson, and its expected effect on a resumed recording.
   struct Edit: Sendable, CustomTestStringConvertible {
     let old: String
     let new: String
-    /// A word that the notice must have; nil if there must be no notice.
+    /// Text that the notice must contain; nil if there must be no notice.
     let says: String?
     let keepsRun: Bool
     var step = "try"
@@ -224,15 +235,19 @@ import Testing
     #expect(play.session.branches.commands.isEmpty != change.keepsRun)
     #expect(play.session.scenario.seed == play.lesson?.lesson.scenario.seed)
     #expect(play.session.scenario.system == play.lesson?.lesson.scenario.system)
-    guard let word = change.says else { return #expect(play.resumeNotice == nil) }
-    #expect(play.status.contains(word), "\(play.status)")
+    guard let noticeText = change.says else {
+      #expect(play.resumeNotice == nil)
+      return
+    }
+    #expect(play.status.contains(noticeText), "\(play.status)")
     app.close()
     #expect(try contents(path) == original)
 
-    guard let newer = home.files.entries().first(where: { $0.path != path }) else {
-      return #expect(change.step == "watch", "only an untouched first step goes unrecorded")
+    guard let newEntry = home.files.entries().first(where: { $0.path != path }) else {
+      #expect(change.step == "watch", "only an untouched first step goes unrecorded")
+      return
     }
-    try app.resume(newer.path)
+    try app.resume(newEntry.path)
     #expect(app.play?.resumeNotice == nil, "each edit is reported once")
   }
 
@@ -250,7 +265,7 @@ import Testing
     #expect(play.world.global("heartbeat") == .time(.milliseconds(123)))
   }
 
-  @Test func `a lesson that is gone is reported, and its run opens as free play`() throws {
+  @Test func `a deleted lesson is reported, and its run opens as free play`() throws {
     let path = try recordLesson()
     try FileManager.default.removeItem(atPath: lessonPath)
     var app = appWithLesson()

@@ -8,9 +8,9 @@ import Testing
 @testable import App
 @testable import Views
 
-/// What a replay shows is said when it was watched, or when the learner goes to its end.
+/// A replay's verdict appears only after the learner has watched the replay or skipped to its end.
 @Suite struct ReplayVerdictTests {
-  /// Split-brain at the page that replays the learner's run, everything before it right.
+  /// Opens the split-brain lesson, answers correctly up to the replay page, and starts the replay.
   private static func atContrast() throws -> Play {
     let lesson = try TextScenes.lesson("05-consensus/25-split-brain")
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
@@ -25,11 +25,12 @@ import Testing
     _ = play.update(.character("R"))
     return play
   }
-  private static func says(_ word: String, _ play: Play) -> Bool {
-    play.drawn().rows.contains { $0.contains(word) }
+
+  private static func says(_ text: String, _ play: Play) -> Bool {
+    play.drawn().rows.contains { $0.contains(text) }
   }
 
-  @Test(.long) func `the verdict shows when the replay was played to its end, not before`() throws {
+  @Test(.long) func `the verdict appears only once the replay has played to the end`() throws {
     var play = try Self.atContrast()
     let end = try #require(play.lesson?.runEnd)
     #expect(play.isPlaying && play.session.now == .zero && end > .zero)
@@ -43,35 +44,35 @@ import Testing
     #expect(play.status.hasPrefix("The run is over. Press Enter to continue"))
   }
 
-  @Test func `Enter goes to the end of the replay first, and then on to the goal about both runs`() throws {
+  @Test func `Enter skips to the end of the replay, then continues to the goal about both runs`() throws {
     var play = try Self.atContrast()
     let end = play.lesson?.runEnd
-    let place = play.lesson?.pageIndex
+    let pageIndex = play.lesson?.pageIndex
     play.tick(.milliseconds(200))
     #expect(play.footer.contains { $0 == ("enter", "next") })
     _ = play.update(.enter)
     #expect(play.session.now == end && play.lesson?.stage == .done && !play.isPlaying)
-    #expect(play.lesson?.pageIndex == place && Self.says("Correct.", play))
-    for _ in 0..<9 where play.lesson?.pageIndex == place { _ = play.update(.enter) }
+    #expect(play.lesson?.pageIndex == pageIndex && Self.says("Correct.", play))
+    for _ in 0..<9 where play.lesson?.pageIndex == pageIndex { _ = play.update(.enter) }
     #expect(play.lesson?.goal?.id == "g2" && play.lesson?.stage == .done)
   }
 
-  @Test func `the table of runs has one row of a run that is replayed`() throws {
+  @Test func `a replayed run has one row in the runs table`() throws {
     var play = try Self.atContrast()
     _ = play.run(line: "view runs")
     #expect(play[RunsPanel.self].pane(in: play.context, Theme()).rows.count { $0.name == "majority" } == 1)
   }
 
-  @Test func `without a screen the verdict comes after what happened`() throws {
+  @Test func `in plain mode, the verdict follows the replay's events`() throws {
     let learner = try PlainLessonTests.learner(AppFlowTests.Home(), "split-brain")
     for _ in 0..<80 where learner.run?.isContrast != true { #expect(learner.takePage()) }
-    var said = learner.type("R")
+    var output = learner.type("R")
     for _ in 0..<9 where learner.run?.stage == .open {
-      #expect(!said.contains("Correct."), "\(said)")
-      said = learner.type("play")
+      #expect(!output.contains("Correct."), "\(output)")
+      output = learner.type("play")
     }
-    let over = try #require(said.firstIndex { $0.hasPrefix("That was the replay") })
-    let verdict = try #require(said.firstIndex { $0.hasPrefix("Correct.") })
-    #expect(over < verdict && said.firstIndex { $0.contains("heal") } ?? 0 < over, "\(said)")
+    let endIndex = try #require(output.firstIndex { $0.hasPrefix("That was the replay") })
+    let verdictIndex = try #require(output.firstIndex { $0.hasPrefix("Correct.") })
+    #expect(endIndex < verdictIndex && output.firstIndex { $0.contains("heal") } ?? 0 < endIndex, "\(output)")
   }
 }

@@ -7,9 +7,10 @@ import Testing
 @testable import App
 @testable import Views
 
-/// The questions that return, on the screen and line by line.
+/// Spaced review, on the screen and in plain mode.
 @Suite struct ReviewTests {
-  /// Checks of two lessons that were answered long ago, most urgent last; one of a lesson that is gone.
+  /// A progress file with overdue questions from two lessons, most urgent last, and one from a deleted
+  /// lesson.
   static let kept = """
     netsplit progress 2
     done what-is-a-distributed-system
@@ -21,45 +22,51 @@ import Testing
     answer what-is-a-distributed-system why 1 sure 3 wrong check day 10001 finished 0
 
     """
+
   static func home(_ text: String = kept) throws -> AppFlowTests.Home {
     let home = AppFlowTests.Home()
     #expect(home.files.prepare())
     try text.write(toFile: home.files.progress, atomically: false, encoding: .utf8)
     return home
   }
+
   static func review(in app: App) -> Review? {
     app.review
   }
+
   static func press(_ keys: String, _ app: inout App) throws {
     for word in keys.split(separator: " ") { _ = app.update(try #require(Key(String(word)))) }
   }
-  /// The number of the right option of the question that is asked.
+
+  /// Returns the 1-based number of the current question's correct option.
   static func right(_ app: App) throws -> Int {
     let options = try #require(review(in: app)?.question?.options)
     return try #require(options.firstIndex { $0.isRight }) + 1
   }
 
-  @Test func theMenuOffersWhatIsDueAndLeavesTheNextLessonSelected() throws {
+  @Test func `the menu offers due questions but keeps the next lesson selected`() throws {
     let app = try Self.home().app()
     #expect(app.menu.rows[0].item == .review && app.menu.rows[0].view.title == "Review (3 due)")
     #expect(app.menu.rows[app.menu.selected].item == .lesson(id: "unreliable-networks"))
     #expect(app.menu.view.keys.contains { $0.key == "v" })
-    let fresh = AppFlowTests.Home().app()
-    #expect(!fresh.menu.rows.contains { $0.item == .review })
-    #expect(!fresh.menu.view.keys.contains { $0.key == "v" })
+    let freshApp = AppFlowTests.Home().app()
+    #expect(!freshApp.menu.rows.contains { $0.item == .review })
+    #expect(!freshApp.menu.view.keys.contains { $0.key == "v" })
   }
 
-  @Test func whatIsDueIsAskedByUrgencyAndEveryAnswerIsKept() throws {
+  @Test func `due questions are asked most urgent first, and every answer is saved`() throws {
     let home = try Self.home()
     var app = home.app()
     try Self.press("v", &app)
-    let asked = try #require(Self.review(in: app)).asked
+    let questions = try #require(Self.review(in: app)).asked
     #expect(
-      asked.map(\.lesson) == ["what-is-a-distributed-system", "split-brain", "what-is-a-distributed-system"])
-    #expect(asked.map(\.variant.question.id) == ["why", "why", "q-know"])
+      questions.map(\.lesson) == [
+        "what-is-a-distributed-system", "split-brain", "what-is-a-distributed-system",
+      ])
+    #expect(questions.map(\.variant.question.id) == ["why", "why", "q-know"])
     for index in 0..<3 {
-      let right = try Self.right(app)
-      let option = index == 1 ? right % 3 + 1 : right
+      let correctOption = try Self.right(app)
+      let option = index == 1 ? correctOption % 3 + 1 : correctOption
       try Self.press("\(option) right right right enter", &app)
       #expect(Self.review(in: app)?.isScored == true)
       // Enter scrolls through long feedback before it moves on.
@@ -71,7 +78,7 @@ import Testing
     let reviews = progress.answers.suffix(3)
     #expect(reviews.allSatisfy { $0.occasion?.kind == .review && $0.occasion?.day == home.files.today })
     #expect(reviews.map(\.isRight) == [true, false, true] && reviews.map(\.sure) == [3, 3, 3])
-    // The options count as they are numbered in the lesson.
+    // Saved answers use the option numbers from the lesson.
     #expect(reviews.first?.option == 2 && reviews.last?.option == 3)
     try Self.press("enter", &app)
     #expect(!app.menu.rows.contains { $0.item == .review })
@@ -80,7 +87,7 @@ import Testing
       app.menu.status == "Nothing is due. The next question comes up tomorrow, or after 2 more lessons.")
   }
 
-  @Test func theOptionThatIsPickedIsSeenOnSmallScreensToo() throws {
+  @Test func `the selected option stays visible on small screens`() throws {
     let home = try Self.home()
     var app = home.app()
     for size in [Size(40, 12), Size(40, 13), Size(60, 12)] {
@@ -88,15 +95,15 @@ import Testing
       try Self.press("v", &app)
       for key in ["1", "esc 2", "esc 3", "up", "up", "down", "down", "down"] {
         try Self.press(key, &app)
-        let picked = try #require(Self.review(in: app)?.picked)
+        let option = try #require(Self.review(in: app)?.picked)
         let rows = app.frame(size).rows
-        #expect(rows.contains { $0.contains("►\(picked)") }, "\(size), \(key): \(rows)")
+        #expect(rows.contains { $0.contains("►\(option)") }, "\(size), \(key): \(rows)")
       }
       try Self.press("q", &app)
     }
   }
 
-  @Test func anOptionIsPickedByArrowsOrNumbersAndTakenBack() throws {
+  @Test func `arrows and digits select an option, and Esc clears it`() throws {
     let home = try Self.home()
     var app = home.app()
     try Self.press("v enter", &app)
@@ -114,7 +121,7 @@ import Testing
     #expect(Self.review(in: app) == nil && app.menu.rows[0].view.title == "Review (3 due)")
   }
 
-  @Test func aQuestionThatItsLessonHasNoMoreIsPassedOver() throws {
+  @Test func `a question that was removed from its lesson is skipped`() throws {
     let text =
       Self.kept + "answer what-is-a-distributed-system other 1 sure 3 wrong check day 9000 finished 0\n"
     let home = try Self.home(text)
@@ -123,22 +130,22 @@ import Testing
     #expect(Self.review(in: app)?.asked.count == 3)
   }
 
-  @Test func answersOfAnOlderFileReturnWhereTheirLessonHasThemAsChecks() throws {
-    let old =
+  @Test func `answers in a version 1 file come up for review only if they answered a check`() throws {
+    let legacyText =
       "netsplit progress 1\ndone what-is-a-distributed-system\n"
       + "answer what-is-a-distributed-system p1 3 sure 2 right\n"
-    #expect(try !Self.home(old).app().menu.rows.contains { $0.item == .review })
-    let app = try Self.home(old + "answer what-is-a-distributed-system why 2 sure 2 right\n").app()
+    #expect(try !Self.home(legacyText).app().menu.rows.contains { $0.item == .review })
+    let app = try Self.home(legacyText + "answer what-is-a-distributed-system why 2 sure 2 right\n").app()
     #expect(app.menu.rows[0].view.title == "Review (1 due)")
   }
 
-  @Test(.long) func noSizeTrapsAndNothingIsDrawnOutside() throws {
+  @Test(.long) func `a review never crashes or draws out of bounds at any size`() throws {
     for keys in ["", "down", "1 right", "1 right enter", "1 right enter pgdn pgdn enter", "q"] {
       let home = try Self.home()
-      var opened = home.app()
-      try Self.press("v", &opened)
+      var baseApp = home.app()
+      try Self.press("v", &baseApp)
       for size in ViewSweepTests.tiny + ViewSweepTests.edges {
-        var app = opened
+        var app = baseApp
         app.resize(to: size)
         try Self.press(keys, &app)
         let canvas = app.frame(size)
@@ -146,13 +153,13 @@ import Testing
         #expect(canvas.size == size)
         if let cursor = canvas.cursor { #expect(Rect(size).contains(cursor), "\(keys) at \(size)") }
         try Self.press("q", &app)
-        if !app.isInMenu { Issue.record("\(keys) at \(size): q leaves") }
+        if !app.isInMenu { Issue.record("\(keys) at \(size): q didn't return to the menu") }
         guard let review else { continue }
-        var wide = Canvas(Size(size.width + 4, size.height + 4))
+        var paddedCanvas = Canvas(Size(size.width + 4, size.height + 4))
         let rect = Rect(x: 2, y: 2, width: size.width, height: size.height)
-        ReviewPane(review, theme: Theme(.dark, glyphs: .ascii)).draw(on: &wide, in: rect)
-        for (index, cell) in wide.cells.enumerated() where cell != .blank {
-          let point = Point(index % wide.size.width, index / wide.size.width)
+        ReviewPane(review, theme: Theme(.dark, glyphs: .ascii)).draw(on: &paddedCanvas, in: rect)
+        for (index, cell) in paddedCanvas.cells.enumerated() where cell != .blank {
+          let point = Point(index % paddedCanvas.size.width, index / paddedCanvas.size.width)
           #expect(rect.contains(point) && cell.scalar.isASCII, "\(keys) at \(size)")
         }
       }
@@ -160,12 +167,12 @@ import Testing
   }
 
   @Test(.long, arguments: 1...UInt64(isSweep ? 4 : 1))
-  func anyKeysLeaveEveryAnswerInTheFileAndTrapNowhere(_ seed: UInt64) throws {
+  func `random keys never crash a review or lose an answer`(_ seed: UInt64) throws {
     let home = try Self.home()
     var app = home.app()
     var random = Splitmix(seed)
     var size = Size(80, 24)
-    var count = 0
+    var answeredCount = 0
     let keys: [Key] = [
       .enter, .enter, .enter, .up, .down, .pageUp, .pageDown, .escape, .character("L"), .home, .f(12), .tab,
       .character("é"), .control("l"), .character(":"), .character("1"), .character("2"), .character("3"),
@@ -174,11 +181,11 @@ import Testing
     ]
     for index in 0..<600 {
       if Self.review(in: app) == nil { _ = app.update(.character("v")) }
-      // Everything is answered: the next visit is on another day.
+      // Nothing is due anymore, so start over with the original progress.
       if Self.review(in: app) == nil {
         try Self.kept.write(toFile: home.files.progress, atomically: false, encoding: .utf8)
         app = home.app()
-        count = 0
+        answeredCount = 0
         continue
       }
       if random.next(20) == 0 { size = Size(random.next(120), random.next(40)) }
@@ -186,13 +193,14 @@ import Testing
       let wasScored = Self.review(in: app)?.isScored == true
       _ = app.update(keys[random.next(keys.count)])
       #expect(app.frame(size).size == size)
-      if !wasScored, Self.review(in: app)?.isScored == true { count += 1 }
-      let answers = home.files.progressFile.read().progress.answers.count
-      #expect(answers == 5 + count, "seed \(seed), key \(index)")
+      if !wasScored, Self.review(in: app)?.isScored == true { answeredCount += 1 }
+      let savedCount = home.files.progressFile.read().progress.answers.count
+      #expect(savedCount == 5 + answeredCount, "seed \(seed), key \(index)")
     }
   }
 
-  @Test(arguments: [Size(80, 24), Size(40, 12)]) func aReviewLooksAsReviewed(_ size: Size) throws {
+  @Test(arguments: [Size(80, 24), Size(40, 12)]) func `a review matches its golden file`(_ size: Size) throws
+  {
     let home = try Self.home()
     var app = home.app()
     app.resize(to: size)
@@ -204,31 +212,32 @@ import Testing
     try Golden.check(text, "review-\(size.width)x\(size.height).txt")
   }
 
-  // MARK: Line by line
+  // MARK: Plain mode
 
-  private func dialogue(_ lines: [String], _ home: AppFlowTests.Home) -> (said: [String], isOver: Bool) {
+  private func dialogue(_ lines: [String], _ home: AppFlowTests.Home) -> (output: [String], isOver: Bool) {
     var review = PlainReview(home.app())
-    var said = review.begin(nil)
-    for line in lines where !review.isOver { said += ["> " + line] + review.take(line) }
+    var output = review.begin(nil)
+    for line in lines where !review.isOver { output += ["> " + line] + review.take(line) }
     review.close()
-    return (said, review.isOver)
+    return (output, review.isOver)
   }
 
-  @Test func aReviewIsHeldLineByLine() throws {
+  @Test func `a review works in plain mode`() throws {
     let home = try Self.home()
-    let (said, isOver) = dialogue(["2", "3", "", "answer 1 sure 2", "next", "nonsense", "1 1", "", ""], home)
-    let text = said.joined(separator: "\n")
+    let (output, isOver) = dialogue(
+      ["2", "3", "", "answer 1 sure 2", "next", "nonsense", "1 1", "", ""], home)
+    let text = output.joined(separator: "\n")
     #expect(isOver && text.contains("Question 3 of 3") && text.contains("Review complete"))
     #expect(text.contains("then how sure you are (1 to 3)"))
-    #expect(said.allSatisfy { $0.count <= PlainText.comfortableWidth || $0.hasPrefix("> ") })
+    #expect(output.allSatisfy { $0.count <= PlainText.comfortableWidth || $0.hasPrefix("> ") })
     let reviews = home.files.progressFile.read().progress.answers.suffix(3)
     #expect(reviews.map(\.sure) == [3, 2, 1] && reviews.allSatisfy { $0.occasion?.kind == .review })
   }
 
-  @Test func leavingInTheMiddleKeepsWhatWasAnswered() throws {
+  @Test func `quitting partway keeps the answers given so far`() throws {
     let home = try Self.home()
     #expect(dialogue(["2", "3", "", "1", "quit"], home).isOver)
     #expect(home.files.progressFile.read().progress.answers.count == 6)
-    #expect(dialogue([], AppFlowTests.Home()).said.joined().hasPrefix("Nothing to review yet"))
+    #expect(dialogue([], AppFlowTests.Home()).output.joined().hasPrefix("Nothing to review yet"))
   }
 }

@@ -9,7 +9,7 @@ import Wording
 @testable import App
 @testable import Views
 
-/// The table of runs, in a lesson that names its columns and in free play.
+/// The runs table, in a lesson that defines its columns and in free play.
 @Suite struct RunsTests {
   static func lesson(panels: String = "runs history", show: String = "") throws -> Lesson {
     let text = """
@@ -56,7 +56,8 @@ import Wording
     let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     return try #require(lesson, "\(problems.map(\.message))")
   }
-  /// The learner's own run beside the one that the lesson played.
+
+  /// Returns a lesson with two runs: the scripted `calm`, and the learner's `mine`, in which n2 crashes.
   static func scene(_ size: Size, panels: String = "runs history", show: String = "") throws -> Play {
     let lesson = try lesson(panels: panels, show: show)
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
@@ -71,11 +72,11 @@ import Wording
     return play
   }
 
-  @Test func `runs beside the cluster look as reviewed`() throws {
+  @Test func `the runs table matches its golden file`() throws {
     try Golden.look(at: "runs") { try Self.scene($0).drawn($1) }
   }
 
-  @Test func `a row is asked when it is bookmarked, and the present one as it is now`() throws {
+  @Test func `bookmarked rows are fixed, and the current row follows the playhead`() throws {
     var play = try Self.scene(Size(80, 24))
     func rows() -> [[String]] {
       play[RunsPanel.self].pane(in: play.context, Theme()).rows.map {
@@ -87,12 +88,12 @@ import Wording
     #expect(rows() == [["calm", "2", "2 ms", "no"], ["mine*", "1", "2 ms", "yes"]])
     _ = play.run(line: "seek 3s")
     #expect(rows() == [["calm", "2", "2 ms", "no"], ["mine*", "2", "540 ms", "yes"]])
-    // Going back shows the past as it was.
+    // After seeking back, the row shows the values at that earlier time.
     _ = play.run(line: "seek 500ms")
     #expect(rows() == [["calm", "2", "2 ms", "no"], ["mine*", "1", "2 ms", "no"]])
   }
 
-  @Test func `after a restart the present run still has one row, and each bookmarked one its own`() throws {
+  @Test func `after a restart, the current run and each bookmark still have one row`() throws {
     var play = try Self.scene(Size(80, 24))
     func names() -> [String] {
       play[RunsPanel.self].pane(in: play.context, Theme()).rows.map { $0.name + ($0.isPresent ? "*" : "") }
@@ -100,7 +101,7 @@ import Wording
     _ = play.run(line: "bookmark mine")
     _ = play.update(.character("0"))
     #expect(names() == ["calm", "mine*"])
-    // What was just given a name is that run, until it goes on.
+    // A new bookmark stands for the current run until the run advances.
     _ = play.run(line: "bookmark other")
     #expect(names() == ["calm", "mine*", "other"])
     play = try Play.free("replicated-kv")
@@ -112,12 +113,12 @@ import Wording
     #expect(names() == ["one", "main*"])
   }
 
-  @Test func `a bookmarked run that is not played any more is played again for its row`() throws {
+  @Test func `a bookmarked run that isn't loaded is replayed to fill its row`() throws {
     let lesson = try Self.lesson()
     var play = try Self.scene(Size(80, 24))
-    let kept = try #require(play.session.bookmark(named: "calm"))
+    let bookmark = try #require(play.session.bookmark(named: "calm"))
     var session = LessonRun.session(for: lesson)
-    session.keep(kept)
+    session.keep(bookmark)
     var table = RunTable()
     table.follow(session, columns: lesson.steps[0].layout?.columns ?? [])
     #expect(table.rows(of: session).first?.values == [.int(2), .time(.milliseconds(2)), .bool(false)])
@@ -125,7 +126,7 @@ import Wording
     #expect(play[RunsPanel.self].pane(in: play.context, Theme()).rows.map(\.name) == ["calm", "mine"])
   }
 
-  @Test func `up and down choose a run and Enter compares it with the present one`() throws {
+  @Test func `arrow keys select a run, and Enter compares it with the current one`() throws {
     var play = try Self.scene(Size(100, 30))
     _ = play.run(line: "focus runs")
     #expect(play.workspace.focus == .runs)
@@ -139,7 +140,7 @@ import Wording
     #expect(play.comparing?.runs.left.name == "calm" && play.comparing?.runs.right.name == "mine")
   }
 
-  @Test func `the mouse chooses a run`() throws {
+  @Test func `a click selects a run`() throws {
     var play = try Self.scene(Size(100, 30))
     let rect = try #require(play.layout[.runs])
     _ = play.update(Mouse(.press, Point(rect.x + 3, rect.y + 2)), on: nil)
@@ -151,13 +152,13 @@ import Wording
     #expect(pane.row(at: Point(rect.x, rect.y + 4), in: rect) == nil)
   }
 
-  @Test func `Enter goes on in the lesson until a run is chosen`() throws {
+  @Test func `Enter advances the lesson unless a run is selected`() throws {
     for panel in ["runs", "events"] {
       var play = try Self.scene(Size(100, 30))
       _ = play.run(line: "focus \(panel)")
       let now = play.world.now
       #expect(play.footer.contains { $0 == ("enter", "next") }, "\(panel): \(play.footer)")
-      // Nothing was reached yet: the first Enter says so.
+      // The first Enter only warns that the step isn't complete.
       for _ in 0..<2 { _ = play.update(.enter) }
       #expect(play.lesson?.isFinished == true && play.world.now == now, "\(panel): \(play.status)")
       play = try Self.scene(Size(100, 30))
@@ -169,8 +170,7 @@ import Wording
     }
   }
 
-  @Test func `in free play the table has the place of the cluster, with what can be asked of any run`() throws
-  {
+  @Test func `in free play, the table replaces the cluster and has default columns`() throws {
     var play = try Play.free("replicated-kv", Size(80, 24))
     for line in ["seek 1s", "op user write greeting bye", "seek 2s", "bookmark one", "view runs"] {
       _ = play.run(line: line)
@@ -182,7 +182,7 @@ import Wording
     #expect(play.layout[.diagram] != nil && play.layout[.runs] == nil)
   }
 
-  @Test func `behind fog no run can be seen`() throws {
+  @Test func `a node's viewpoint hides the runs`() throws {
     var play = try Self.scene(Size(80, 24))
     _ = play.run(line: "node-view n1")
     let rows = play.drawn().rows.joined(separator: "\n")
@@ -190,7 +190,7 @@ import Wording
     #expect(play.workspace.describe([.runs], in: play.context).isEmpty)
   }
 
-  @Test func `without a screen the runs are told as lines`() throws {
+  @Test func `plain mode lists one run per line`() throws {
     let play = try Self.scene(Size(0, 0))
     #expect(
       play[RunsPanel.self].describe(in: play.context) == [
@@ -199,7 +199,7 @@ import Wording
       ])
   }
 
-  @Test func `a panel that the lesson names and that has no room is what Tab leads to`() throws {
+  @Test func `Tab reaches a lesson's panel that doesn't fit on the screen`() throws {
     var play = try Self.scene(Size(80, 24), panels: "history")
     #expect(play.footer.contains { $0 == ("tab", "lesson, history") }, "\(play.workspace.focus)")
     _ = play.run(line: "focus lesson")
@@ -214,7 +214,9 @@ import Wording
     #expect(play.layout[.runs] != nil && play.layout[.history] != nil && play.layout[.diagram] != nil)
   }
 
-  @Test func `a lesson opens space-time with its stamps, and leaves what the learner turned to`() throws {
+  @Test func `a lesson opens space-time with its timestamps, but doesn't override the learner's changes`()
+    throws
+  {
     var play = try Self.scene(Size(100, 30), panels: "space-time", show: "stamps: vector")
     #expect(play.workspace.stage == .spaceTime && play[SpaceTimePanel.self].stamps == .vector)
     #expect(play.layout[.spaceTime] != nil && play.context.home == .spaceTime)
@@ -224,7 +226,7 @@ import Wording
     #expect(play.workspace.stage != .spaceTime && play[SpaceTimePanel.self].stamps == .none)
   }
 
-  @Test func `a table too wide shortens words first, then leaves out columns, and says so`() throws {
+  @Test func `a table that is too wide truncates text first, then drops columns`() throws {
     let rows = [
       RunTable.Row(name: "one", values: [.text("a long story"), .int(12_345)], isPresent: false),
       RunTable.Row(name: "two", values: [.text("short"), .none], isPresent: true),
@@ -237,7 +239,7 @@ import Wording
     #expect(grids[3].line(of: 1) == "two")
   }
 
-  @Test func `values stand in a table as they are read`() {
+  @Test func `table cells format values for reading`() {
     let values: [Value] = [
       .bool(true), .number(2.5), .number(0.333), .number(-0.05), .none, .clock([2, 1, 0]), .time(.seconds(2)),
       .list([.int(1), .int(3)]),
@@ -246,20 +248,21 @@ import Wording
   }
 }
 
+/// Where the layout puts the runs table.
 @Suite struct RunsPlaceTests {
   @Test(arguments: [CardSize.small, .chip])
-  func `the runs stand beside a low cluster only where its cards stay`(
-    _ narrow: CardSize
+  func `the table goes next to a short cluster only if the cards don't shrink to chips`(
+    _ narrowCardSize: CardSize
   ) {
     let layout = ScreenLayout(
       Size(80, 24), open: [.lesson, .runs], named: [.runs],
       preferredSizes: [.runs: PreferredSize(size: Size(32, 5), minimumWidth: 22)],
-      cards: { $0.width < 78 ? narrow : .small })
-    #expect((layout[.runs] == nil) == (narrow == .chip))
-    #expect(layout[.diagram]?.width == (narrow == .chip ? 80 : 48))
+      cards: { $0.width < 78 ? narrowCardSize : .small })
+    #expect((layout[.runs] == nil) == (narrowCardSize == .chip))
+    #expect(layout[.diagram]?.width == (narrowCardSize == .chip ? 80 : 48))
   }
 
-  @Test func `where only narrow cards have room the table sets its columns close before it leaves one out`() {
+  @Test func `the table shrinks to its minimum width to leave space for narrow cards`() {
     let layout = ScreenLayout(
       Size(80, 24), open: [.lesson, .runs], named: [.runs],
       preferredSizes: [.runs: PreferredSize(size: Size(32, 5), minimumWidth: 28)],
@@ -267,16 +270,16 @@ import Wording
     #expect(layout[.runs]?.width == 28 && layout[.diagram]?.width == 52)
   }
 
-  /// Where chips were before: one parent and three children, as in the lesson on timeouts.
-  @Test func `four nodes have cards beside the table of runs and three goals`() throws {
+  /// Regression test: the four nodes in the failure detector lesson used to shrink to chips.
+  @Test func `four nodes keep their cards next to the runs table and three goals`() throws {
     let size = Size(100, 30)
     let moment = LessonMoment(
       path: "01-networks-and-messages/04-failure-detectors", step: "tune", run: "tuned", time: "6s")
     let play = try moment.play(try TextScenes.lesson(moment.path), size)
-    let room = try #require(play.layout[.diagram])
+    let area = try #require(play.layout[.diagram])
     #expect(play.layout[.runs] != nil)
     let members = Members(shape: play.world.schema.description.shape, play.roster)
-    #expect(Arrangement(members, in: room.inset(by: 1)).size < .chip)
+    #expect(Arrangement(members, in: area.inset(by: 1)).size < .chip)
     #expect(play.drawn().rows.contains { $0.contains("wrong") && $0.contains("found") })
   }
 }

@@ -5,13 +5,13 @@ import Wording
 @testable import App
 @testable import Views
 
-/// Scenes made by hand: what a simulation would show at one instant.
+/// Hand-built snapshots of a simulation, for drawing tests. All times are in milliseconds.
 enum Scenes {
-  static func at(_ milli: Int64) -> Instant { Instant(microseconds: milli * 1000) }
+  static func at(_ milliseconds: Int64) -> Instant { Instant(microseconds: milliseconds * 1000) }
 
   static func node(
     _ index: Int, _ name: String, badge: String = "", tone: Tone = .plain, condition: Condition = .up,
-    since: Int64 = 0, now: Int64, timer: (String, Int64, Int64)? = nil, client: Bool = false,
+    since: Int64 = 0, now: Int64, timer: (name: String, set: Int64, due: Int64)? = nil, client: Bool = false,
     slowness: Int = 1, clockError: Int64 = 0, crash: CrashKind? = nil,
     _ fields: KeyValuePairs<String, Value> = [:]
   ) -> NodeView {
@@ -19,9 +19,11 @@ enum Scenes {
       id: NodeID(index), name: name, isClient: client, condition: condition, since: at(since),
       slowness: slowness, clock: at(now + clockError), clockError: .milliseconds(clockError), driftPPM: 0,
       inspection: client ? nil : Inspection(badge: badge, tone: tone, fields),
-      timers: timer.map { [TimerView(name: $0.0, set: at($0.1), due: at($0.2))] } ?? [], lamport: 40 + index,
+      timers: timer.map { [TimerView(name: $0.name, set: at($0.set), due: at($0.due))] } ?? [],
+      lamport: 40 + index,
       vector: [], waiting: 0, crash: crash)
   }
+
   static func message(
     _ from: Int, _ to: Int, _ kind: String, _ text: String = "", number: Int = 1, copy: Int? = nil,
     progress: Double, held: Bool = false, blocked: Bool = false, clogged: Bool = false,
@@ -33,15 +35,18 @@ enum Scenes {
       due: held || clogged ? nil : at(now + 20 - Int64(progress * 20)), progress: progress, isRequest: false,
       isReply: kind == "reply", willBeBlocked: blocked, isClogged: clogged, isCorrupt: corrupt)
   }
+
   static func link(
-    _ milli: Int64 = 20, cut: Bool = false, kinds: [String] = [], clogged: Int64? = nil, parted: Bool = false,
+    _ latency: Int64 = 20, cut: Bool = false, kinds: [String] = [], clogged: Int64? = nil,
+    parted: Bool = false,
     changed: Bool = false, delay: Delay? = nil, loss: Int = 0
   ) -> LinkView {
     LinkView(
-      delay: delay ?? .constant(milli * 1000), lossPPM: loss * 10_000, duplicatePPM: 0, reorderPPM: 0,
+      delay: delay ?? .constant(latency * 1000), lossPPM: loss * 10_000, duplicatePPM: 0, reorderPPM: 0,
       isCut: cut, cutKinds: kinds, cloggedUntil: clogged.map(at), isParted: parted, isChanged: changed)
   }
-  /// `replicate index=1`: the text of a message as it stands in a trace.
+
+  /// Builds a payload from space-separated fields as they appear in a trace, such as `index=1`.
   private static func payload(_ kind: String, _ text: String) -> Payload {
     let parts = text.split(separator: " ").map { word -> Payload.Part in
       let halves = word.split(separator: "=", maxSplits: 1).map(String.init)
@@ -49,15 +54,16 @@ enum Scenes {
     }
     return Payload(kind, parts)
   }
+
   static func trace(
-    _ index: Int, _ milli: Int64, _ kind: TraceView.Kind, _ node: Int?, with other: Int? = nil,
+    _ index: Int, _ time: Int64, _ kind: TraceView.Kind, _ node: Int?, with other: Int? = nil,
     _ text: String,
     loss: LossReason? = nil
   ) -> TraceView {
     let clients = [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")]
     let roster = Roster(nodes: ["n1", "n2", "n3"], clients: clients)
     let event = TraceEvent(
-      index: index, time: at(milli), kind: kind, node: node.map(NodeID.init), other: other.map(NodeID.init),
+      index: index, time: at(time), kind: kind, node: node.map(NodeID.init), other: other.map(NodeID.init),
       message: nil, lamport: 0)
     let words = text.split(separator: " ", maxSplits: 1).map(String.init)
     let payload = payload(words[0], words.count > 1 ? words[1] : "")
@@ -71,6 +77,7 @@ enum Scenes {
       }
     return TraceView(event, content, roster: roster)
   }
+
   static func write(
     _ number: Int, client: Int, node: Int, _ words: [String], from: Int64, to: Int64?,
     _ status: Operation.Status, effect: Operation.Effect = .write, output: Value? = nil
@@ -81,7 +88,7 @@ enum Scenes {
       output: output)
   }
 
-  /// Five servers elect a leader: n2 asks for votes, n1 is down.
+  /// A five-node election in which n1 is down and n2 is requesting votes.
   static var election: Scene {
     let now: Int64 = 4182
     func server(
@@ -118,6 +125,7 @@ enum Scenes {
     ]
     return scene
   }
+
   static let electionTrace = [
     trace(55, 3282, .command, 0, "crash n1"),
     trace(56, 4151, .timer, 1, "election timeout after 300 ms: term 2 → 3, candidate, votes for itself"),
@@ -129,11 +137,11 @@ enum Scenes {
   /// Two primaries: n1 and west on one side of a partition, the rest on the other.
   static var failover: Scene {
     let now: Int64 = 7310
-    let names = Roster(
+    let roster = Roster(
       nodes: ["n1", "n2", "n3"],
       clients: [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")])
     var scene = Scene(
-      shape: .ring, epoch: "epoch", strip: "log", roster: names, now: at(now),
+      shape: .ring, epoch: "epoch", strip: "log", roster: roster, now: at(now),
       nodes: [
         node(
           0, "n1", badge: "PRIM", tone: .strong, now: now, timer: ("heartbeat", 7200, 7400),
@@ -168,6 +176,7 @@ enum Scenes {
     ]
     return scene
   }
+
   static let failoverTrace = [
     trace(80, 4000, .command, nil, "partition n1 west | n2 n3 east"),
     trace(81, 4600, .note, 1, "heard nothing of n1 for 600 ms: epoch 2, primary"),
@@ -177,7 +186,7 @@ enum Scenes {
     trace(85, 7300, .send, 1, with: 2, "append index=1"),
   ]
 
-  /// A lane with five numbered messages, one of them held and one doubled.
+  /// One link with five messages in flight, including a held one and a duplicate.
   static var lane: Scene {
     let now: Int64 = 700
     var scene = Scene(
@@ -195,18 +204,20 @@ enum Scenes {
     ]
     return scene
   }
+
   static let laneTrace = [
     trace(10, 140, .receive, 1, with: 0, "data number=1"), trace(11, 300, .command, nil, "hold n1>n2 data#2"),
     trace(12, 340, .receive, 1, with: 0, "data number=3"), trace(13, 650, .send, 0, with: 1, "data number=6"),
   ]
 }
 
-/// A whole screen of panes, as the program puts them together.
+/// The data for a full screen, drawn with the same layout and panes as the app uses.
 struct Screen {
   var scene: Scene
   var trace: [TraceView]
   var bands: [TimelinePane.Band]
   var marks: [TimelinePane.Mark]
+  /// The run's latest moment, in milliseconds.
   var edge: Int64
   var selection: Selection?
   var open: Set<PanelID>

@@ -8,7 +8,7 @@ import Testing
 
 @testable import App
 
-/// A learner who skips something is never told its outcome.
+/// A learner who skips an exercise is never shown its outcome.
 @Suite struct SkippingTests {
   /// The screen and `--plain` both show what the `LessonRun` gives them, so this covers both.
   @Test(.long, arguments: try TextScenes.lessonPaths)
@@ -17,14 +17,16 @@ import Testing
     var run = LessonRun(lesson)
     var session = LessonRun.session(for: lesson)
     run.open(step: nil, in: &session)
-    let way = "netsplit learn \(lesson.header.id) --plain, then answer 1 and press Enter throughout"
+    let reproSteps = "netsplit learn \(lesson.header.id) --plain, then answer 1 and press Enter throughout"
     var skippedSteps: Set<Int> = []
     var skippedGoals = 0
-    var untested: Set<String> = []
-    var pending: [String] = []
+    var untestedPredictions: Set<String> = []
+    var pendingPredictions: [String] = []
     for _ in 0..<400 where !run.isFinished {
       let before = run
-      if case .question(let question, isPrediction: true) = before.page.task { pending.append(question.id) }
+      if case .question(let question, isPrediction: true) = before.page.task {
+        pendingPredictions.append(question.id)
+      }
       if run.isQuestionOpen {
         run.pick(1)
         run.rate(1)
@@ -35,23 +37,27 @@ import Testing
       if hasMoved, before.stage == .open, before.goal != nil || before.isContrast {
         skippedSteps.insert(before.stepIndex)
         if before.goal != nil { skippedGoals += 1 }
-        untested.formUnion(pending)
+        untestedPredictions.formUnion(pendingPredictions)
       }
-      pending.removeAll(where: run.scored.contains)
-      #expect(untested.isDisjoint(with: run.scored), "\(way)")
+      pendingPredictions.removeAll(where: run.scored.contains)
+      #expect(untestedPredictions.isDisjoint(with: run.scored), "\(reproSteps)")
       guard !run.isFinished else { continue }
-      #expect(!skippedSteps.contains(run.stepIndex), "step \(run.step.id) goes on after a skip: \(way)")
-      #expect(run.prose(in: session).allSatisfy { $0.after == nil }, "step \(run.step.id): \(way)")
+      #expect(
+        !skippedSteps.contains(run.stepIndex), "step \(run.step.id) continues after a skip: \(reproSteps)")
+      #expect(run.prose(in: session).allSatisfy { $0.after == nil }, "step \(run.step.id): \(reproSteps)")
       if run.page.task == .read || run.isQuestionOpen, session.now == .zero, !skippedSteps.isEmpty {
         let spans = run.prose(in: session).flatMap(\.spans)
-        #expect(!spans.contains { if case .live = $0 { true } else { false } }, "\(run.step.id): \(way)")
+        #expect(
+          !spans.contains { if case .live = $0 { true } else { false } }, "\(run.step.id): \(reproSteps)")
       }
     }
-    #expect(run.isFinished && skippedGoals > 0, "\(way)")
-    #expect(run.answers.filter { !run.hasVerdict(on: $0.question) }.count == untested.count, "\(way)")
+    #expect(run.isFinished && skippedGoals > 0, "\(reproSteps)")
+    #expect(
+      run.answers.filter { !run.hasVerdict(on: $0.question) }.count == untestedPredictions.count,
+      "\(reproSteps)")
     let counts = [false, true].map(run.goalCount(stretch:))
-    #expect(counts.reduce(0) { $0 + $1.total - $1.reached } >= skippedGoals, "\(way)")
-    #expect(run.isPassed == (run.lesson.scorecard == nil), "\(way)")
+    #expect(counts.reduce(0) { $0 + $1.total - $1.reached } >= skippedGoals, "\(reproSteps)")
+    #expect(run.isPassed == (run.lesson.scorecard == nil), "\(reproSteps)")
   }
 
   private static let text = """
@@ -107,10 +113,10 @@ import Testing
     let parsed = LessonText.parse(Self.text, systems: .netsplit, panels: PanelInfo.lessonNames)
     let lesson = try #require(parsed.lesson, "\(parsed.problems)")
     var play = Play(LessonRun(lesson, isPreview: isPreview), LessonRun.session(for: lesson), step: nil)
-    var said: [String] = []
+    var output: [String] = []
     func type(_ line: String) {
       _ = play.run(line: line)
-      if let run = play.lesson { said += PageSentences(run, session: play.session, next: nil).all() }
+      if let run = play.lesson { output += PageSentences(run, session: play.session, next: nil).all() }
     }
     for line in ["answer 1 sure 3", "seek 1s", command, "seek 2s"] { type(line) }
     for _ in 0..<20 where play.lesson?.isFinished == false {
@@ -118,24 +124,26 @@ import Testing
       type("next")
     }
     for _ in 0..<8 { type("previous") }
-    return said.joined(separator: "\n")
+    return output.joined(separator: "\n")
   }
+
   private static let outcomes = ["SAME-STEP", "MARKED\n", "VALUE", "NAMED", "REPLAY", "MARKED-REPLAY"]
 
-  @Test func `an attempt that misses its goal has no outcome, forward or backward`() throws {
-    let said = try pages(trying: "crash n1")
-    #expect(!said.contains("OUTCOME") && !said.contains("VERDICT") && said.contains("ALWAYS"), "\(said)")
-    #expect(said.contains("0 of 1 goal") && said.contains("1 prediction not tested"), "\(said)")
+  @Test func `an attempt that misses its goal shows no outcome, even when paging back`() throws {
+    let output = try pages(trying: "crash n1")
+    #expect(
+      !output.contains("OUTCOME") && !output.contains("VERDICT") && output.contains("ALWAYS"), "\(output)")
+    #expect(output.contains("0 of 1 goal") && output.contains("1 prediction not tested"), "\(output)")
   }
 
   @Test func `reaching the goal shows every outcome`() throws {
-    let said = try pages(trying: "crash n2")
-    #expect(Self.outcomes.allSatisfy { said.contains("OUTCOME-" + $0) }, "\(said)")
-    #expect(said.contains("VERDICT") && said.contains("1 of 1 goal") && !said.contains("not tested"))
+    let output = try pages(trying: "crash n2")
+    #expect(Self.outcomes.allSatisfy { output.contains("OUTCOME-" + $0) }, "\(output)")
+    #expect(output.contains("VERDICT") && output.contains("1 of 1 goal") && !output.contains("not tested"))
   }
 
   @Test func `an author sees every page without solving the lesson`() throws {
-    let said = try pages(trying: "crash n1", isPreview: true)
-    #expect(Self.outcomes.allSatisfy { said.contains("OUTCOME-" + $0) }, "\(said)")
+    let output = try pages(trying: "crash n1", isPreview: true)
+    #expect(Self.outcomes.allSatisfy { output.contains("OUTCOME-" + $0) }, "\(output)")
   }
 }

@@ -11,11 +11,12 @@ import Workloads
 @testable import App
 @testable import Views
 
+/// Timestamps, causality and event labeling in the space-time view.
 @Suite struct SpaceTimeTests {
-  static func at(_ milli: Int64) -> Instant { Instant(microseconds: milli * 1000) }
+  static func at(_ milliseconds: Int64) -> Instant { Instant(microseconds: milliseconds * 1000) }
 
-  /// A primary and two backups: one message dropped, one held and released, one doubled, one held still, a
-  /// crash, a freeze, and two writes.
+  /// Returns a primary-backup run with two writes, a crash, a freeze, and four disrupted messages: one
+  /// dropped, one duplicated, one held and released, and one still held.
   static func scene(_ size: Size) throws -> Play {
     var play = try Play.free("heartbeat-failover", size)
     for line in [
@@ -30,6 +31,7 @@ import Workloads
     }
     return play
   }
+
   static func press(_ keys: String, _ play: inout Play) throws {
     for word in keys.split(separator: " ") { _ = play.update(try #require(Key(String(word)))) }
   }
@@ -38,7 +40,7 @@ import Workloads
     ("space-time", "t 1"), ("space-time-cones", "t 1 up left left left enter"),
     ("space-time-turned", "t 1 v"),
   ])
-  func `space-time looks as reviewed`(_ name: String, _ keys: String) throws {
+  func `space-time matches its golden file`(_ name: String, _ keys: String) throws {
     try Golden.look(at: name) { size, theme in
       var play = try Self.scene(size)
       try Self.press(keys, &play)
@@ -47,7 +49,7 @@ import Workloads
   }
 
   @Test(arguments: [Size(80, 24), Size(100, 30), Size(200, 60)])
-  func `vectors stand beside events, that of the selected one always`(_ size: Size) throws {
+  func `the selected event always shows its vector timestamp`(_ size: Size) throws {
     var play = try Self.scene(size)
     _ = play.run(line: "set stamps vector")
     try Self.press("t 1 up left left left", &play)
@@ -59,18 +61,18 @@ import Workloads
     #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).stamp(event) == nil)
   }
 
-  @Test func `vectors are those of the engine, also after going back`() throws {
+  @Test func `vector timestamps match the engine's, even after seeking back`() throws {
     var play = try Self.scene(Size(100, 30))
     _ = play.run(line: "set stamps vector")
     try Self.press("t", &play)
     func check() throws {
       let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
       for node in play.world.nodes {
-        let last = (0..<play.world.traceCount).reversed().lazy.map { play.world.traceEvent($0) }
+        let lastEvent = (0..<play.world.traceCount).reversed().lazy.map { play.world.traceEvent($0) }
           .first { $0.isCounted && $0.node == node.id }
-        guard let last else { continue }
+        guard let lastEvent else { continue }
         #expect(
-          pane.stamp(last) == "[\(node.vector.map(String.init).joined(separator: " "))]", "\(node.name)")
+          pane.stamp(lastEvent) == "[\(node.vector.map(String.init).joined(separator: " "))]", "\(node.name)")
       }
     }
     try check()
@@ -80,7 +82,7 @@ import Workloads
     }
   }
 
-  /// The stamp beside the last event of a node that has this Lamport time, in the rows above and below it.
+  /// Returns whether a node's last event with this Lamport time has that number just above or below it.
   private static func isStamped(_ number: Int, at node: Int, _ play: Play) throws -> Bool {
     let inside = try #require(play.layout[.spaceTime]).inset(by: 1)
     let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
@@ -90,37 +92,37 @@ import Workloads
     let events = (0..<play.world.traceCount).map { play.world.traceEvent($0) }
     let event = try #require(
       events.last { $0.isCounted && $0.node == NodeID(node) && $0.lamport == number })
-    let place = scale.cell(event.time, try #require(scale.lane(of: NodeID(node))))
-    return [-1, 1].contains { row in
-      let y = place.y + row
+    let point = scale.cell(event.time, try #require(scale.lane(of: NodeID(node))))
+    return [-1, 1].contains { rowOffset in
+      let y = point.y + rowOffset
       guard y >= inside.y, y < inside.maxY else { return false }
-      let near = (place.x - 3...place.x + 3).map { x in
+      let nearbyCharacters = (point.x - 3...point.x + 3).map { x in
         inside.contains(Point(x, y)) ? Character(canvas[Point(x, y)].scalar) : " "
       }
-      return near.split { !$0.isNumber }.contains { String($0) == "\(number)" }
+      return nearbyCharacters.split { !$0.isNumber }.contains { String($0) == "\(number)" }
     }
   }
 
   @Test(arguments: [
     ("see", "fill", "2500ms", [(4, 0), (7, 2), (10, 2)]), ("apart", "apart", "4500ms", [(12, 0), (3, 2)]),
   ])
-  func `the numbers that lamport-clocks asks for are on the screen`(
-    _ step: String, _ run: String, _ time: String, _ asked: [(number: Int, node: Int)]
+  func `the timestamps that the Lamport clock lesson asks about are visible`(
+    _ step: String, _ run: String, _ time: String, _ timestamps: [(number: Int, node: Int)]
   ) throws {
     let moment = LessonMoment(
       path: "02-time-and-ordering/11-lamport-clocks", step: step, run: run, time: time)
     let lesson = try TextScenes.lesson(moment.path)
     for size in [Size(80, 24), Size(100, 30)] {
       let play = try moment.play(lesson, size)
-      for (number, node) in asked {
-        let isThere = try Self.isStamped(number, at: node, play)
-        #expect(isThere, "\(number) at \(node)\n\(Golden.text(play.drawn()))\(moment.way(to: lesson))")
+      for (number, node) in timestamps {
+        let isVisible = try Self.isStamped(number, at: node, play)
+        #expect(isVisible, "\(number) at \(node)\n\(Golden.text(play.drawn()))\(moment.way(to: lesson))")
       }
     }
   }
 
-  @Test func `lost, held and doubled messages and nodes that do not run are shown with their cause`() throws {
-    // A word for which there is no room in the one picture has it in the other.
+  @Test func `dropped, held and duplicated messages and stopped nodes are labeled`() throws {
+    // A label that doesn't fit in one orientation fits in the other.
     var play = try Self.scene(Size(140, 40))
     try Self.press("t", &play)
     var text = Golden.text(play.drawn())
@@ -132,79 +134,85 @@ import Workloads
   }
 
   @Test(.long, arguments: ["heartbeat-failover", "replicated-kv", "raft-shaped"])
-  func `before, after and concurrent are what the vector clocks of the engine say`(_ name: String) throws {
+  func `causal order agrees with the engine's vector clocks`(_ name: String) throws {
     let entry =
       try Catalog.netsplit[name] ?? #require(name == "raft-shaped" ? Workload.raftShaped.system : nil)
-    let card = entry.schema.description
-    var world = entry.make(Setup(seed: 3, roster: Roster(nodes: card.nodes, clients: card.clients)))
+    let description = entry.schema.description
+    var world = entry.make(
+      Setup(seed: 3, roster: Roster(nodes: description.nodes, clients: description.clients)))
     var stamps: [(event: TraceEvent, vector: [Int])] = []
     var vectors = world.nodes.map(\.vector)
     for step in 0..<260 {
       if step == 60 { try world.apply(.fault(.crash(NodeID(1), .plain)), by: .learner) }
       if step == 90 { try world.apply(.fault(.restart(NodeID(1))), by: .learner) }
-      if !card.clients.isEmpty, step % 4 == 0 {
+      if !description.clients.isEmpty, step % 4 == 0 {
         let words = ["write", "x", "\(step)"].map { Word($0) }
-        try? world.apply(.call(NodeID(card.nodes.count + step % card.clients.count), words), by: .learner)
+        try? world.apply(
+          .call(NodeID(description.nodes.count + step % description.clients.count), words), by: .learner)
       }
-      if let flight = world.flights.last, step % 25 == 3 {
-        try? world.apply(.fault(step % 2 == 0 ? .duplicate(flight.name) : .drop(flight.name)), by: .learner)
+      if let message = world.flights.last, step % 25 == 3 {
+        try? world.apply(.fault(step % 2 == 0 ? .duplicate(message.name) : .drop(message.name)), by: .learner)
       }
       guard world.step() else { break }
-      let now = world.nodes.map(\.vector)
-      for (index, vector) in now.enumerated() where vector != vectors[index] {
+      let newVectors = world.nodes.map(\.vector)
+      for (index, vector) in newVectors.enumerated() where vector != vectors[index] {
         let events = (0..<world.traceCount).reversed().lazy.map { world.traceEvent($0) }
-        let last = try #require(events.first { $0.isCounted && $0.node == NodeID(index) })
-        #expect(vector.count == now.count)
-        stamps.append((last, vector))
+        let lastEvent = try #require(events.first { $0.isCounted && $0.node == NodeID(index) })
+        #expect(vector.count == newVectors.count)
+        stamps.append((lastEvent, vector))
       }
-      vectors = now
+      vectors = newVectors
     }
     let causality = Causality((0..<world.traceCount).map { world.traceEvent($0) })
-    var seen: Set<CausalOrder> = []
+    var seenOrders: Set<CausalOrder> = []
     for a in stamps.indices {
       let cones = causality.cones(of: stamps[a].event.index)
       for b in stamps.indices where stamps[a].event != stamps[b].event {
-        let x = stamps[a].vector
-        let y = stamps[b].vector
-        let isBefore = zip(x, y).allSatisfy { $0.0 <= $0.1 }
-        let isAfter = zip(x, y).allSatisfy { $0.0 >= $0.1 }
-        let truth: CausalOrder = isBefore ? .before : isAfter ? .after : .concurrent
+        let vectorA = stamps[a].vector
+        let vectorB = stamps[b].vector
+        let isBefore = zip(vectorA, vectorB).allSatisfy { $0.0 <= $0.1 }
+        let isAfter = zip(vectorA, vectorB).allSatisfy { $0.0 >= $0.1 }
+        let expected: CausalOrder = isBefore ? .before : isAfter ? .after : .concurrent
         let index = stamps[b].event.index
-        let found: CausalOrder =
+        let actual: CausalOrder =
           cones.future.contains(index) ? .before : cones.past.contains(index) ? .after : .concurrent
-        seen.insert(truth)
-        guard found == truth else {
-          Issue.record("\(name): \(stamps[a]) \(found), not \(truth) \(stamps[b])")
+        seenOrders.insert(expected)
+        guard actual == expected else {
+          Issue.record("\(name): \(stamps[a]) \(actual), not \(expected) \(stamps[b])")
           return
         }
         if (a + b) % 97 == 0 {
-          let part = Causality(world, from: stamps[a].event.index, to: index)
-          #expect(part.order(stamps[a].event.index, index) == truth, "a part of the trace is enough")
-          let chain = part.chain(from: stamps[a].event.index, to: index)
-          #expect((chain != nil) == (truth == .before))
+          let partialCausality = Causality(world, from: stamps[a].event.index, to: index)
+          #expect(
+            partialCausality.order(stamps[a].event.index, index) == expected,
+            "a slice of the trace gives the same order")
+          let chain = partialCausality.chain(from: stamps[a].event.index, to: index)
+          #expect((chain != nil) == (expected == .before))
         }
       }
     }
-    #expect(seen.count == 3 && stamps.count > 100, "\(name) \(seen) \(stamps.count)")
+    #expect(seenOrders.count == 3 && stamps.count > 100, "\(name) \(seenOrders) \(stamps.count)")
   }
 
-  @Test func `two picked events are asked for their order, and the answer says why`() throws {
+  @Test func `picking two events asks for their order and checks the answer`() throws {
     var play = try Self.scene(Size(140, 40))
     try Self.press("t 1 up left left left enter", &play)
     let first = try #require(play[SpaceTimePanel.self].selected)
     try Self.press("down down enter", &play)
     let second = try #require(play[SpaceTimePanel.self].selected)
     #expect(first.node != second.node && play[SpaceTimePanel.self].causality.awaitsAnswer, "\(play.status)")
-    let truth = Causality(play.world, from: first.index, to: second.index).order(first.index, second.index)
+    let correctOrder = Causality(play.world, from: first.index, to: second.index).order(
+      first.index, second.index)
     for order in CausalOrder.allCases {
-      var copy = play
-      try Self.press("\(order.number)", &copy)
-      #expect(copy.status.hasPrefix(order == truth ? "Right: " : "No: "), "\(copy.status)")
+      var byKey = play
+      try Self.press("\(order.number)", &byKey)
+      #expect(byKey.status.hasPrefix(order == correctOrder ? "Right: " : "No: "), "\(byKey.status)")
       #expect(
-        copy[SpaceTimePanel.self].causality.awaitsAnswer == (order != truth), "a wrong answer is given again")
-      var typed = play
-      _ = typed.run(line: "label \(order.rawValue)")
-      #expect(typed.status == copy.status)
+        byKey[SpaceTimePanel.self].causality.awaitsAnswer == (order != correctOrder),
+        "a wrong answer can be retried")
+      var byCommand = play
+      _ = byCommand.run(line: "label \(order.rawValue)")
+      #expect(byCommand.status == byKey.status)
     }
     try Self.press("escape", &play)
     #expect(play[SpaceTimePanel.self].causality.picks.isEmpty && play.workspace.stage == .spaceTime)
@@ -212,7 +220,7 @@ import Workloads
     #expect(play.workspace.stage != .spaceTime && play.workspace.focus == .diagram)
   }
 
-  /// A lesson whose goal is two right labels, at its goal.
+  /// Opens a lesson whose goal is to label two pairs of events correctly.
   private static func labelling(_ size: Size) throws -> Play {
     let text = """
       ---
@@ -252,7 +260,7 @@ import Workloads
     return play
   }
 
-  @Test func `labels by key are evidence: a goal about them is reached, and why stays to be read`() throws {
+  @Test func `labels entered by key count toward a goal, and their feedback stays visible`() throws {
     var play = try Self.labelling(Size(100, 30))
     try Self.press("t 1 right left enter left enter", &play)
     #expect(play[SpaceTimePanel.self].causality.awaitsAnswer, "\(play.status)")
@@ -271,19 +279,19 @@ import Workloads
     #expect(play.status.hasSuffix("Goal reached. Press Enter to continue."))
     #expect(play.lesson?.stage == .done && play.lesson?.evidence.verbs.contains("label") == true)
     try Self.press("enter", &play)
-    #expect(play.lesson?.isFinished == true, "Enter went on: \(play.status)")
+    #expect(play.lesson?.isFinished == true, "Enter advances the lesson: \(play.status)")
   }
 
-  @Test func `labels by name need no picture`() throws {
+  @Test func `events can be labeled by name without the diagram`() throws {
     var play = try Self.labelling(Size(100, 30))
-    for (line, answer) in [
+    for (line, expectedStatus) in [
       ("label before", "Pick two events first (t, arrows, Enter), or name them: label n1 3 n2 5 before."),
       ("label n1 2 n9 1 before", "No node or client is named \"n9\"; did you mean \"n1\"?"),
       ("label n1 2 n2 800 before", "n2 has no event 800 yet."),
       ("label n1 2 n1 2 before", "Name two different events."),
     ] {
       _ = play.run(line: line)
-      #expect(play.status == answer)
+      #expect(play.status == expectedStatus)
     }
     #expect(play.lesson?.evidence.claims == [] && play.lesson?.evidence.verbs.contains("label") == false)
     _ = play.run(line: "node-view n1")
@@ -298,7 +306,7 @@ import Workloads
     #expect(play.lesson?.stage == .done)
   }
 
-  @Test func `an event of a future that is no more is not shown as selected`() throws {
+  @Test func `an event from an abandoned future isn't shown as selected`() throws {
     var play = try Self.scene(Size(100, 30))
     try Self.press("t 1 up enter", &play)
     #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen != nil)
@@ -313,7 +321,7 @@ import Workloads
     #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen != nil)
   }
 
-  @Test func `fog shows only the events of one node`() throws {
+  @Test func `a node's viewpoint shows only that node's events`() throws {
     var play = try Self.scene(Size(140, 40))
     try Self.press("t 3 V", &play)
     let canvas = play.drawn()
@@ -324,7 +332,7 @@ import Workloads
     #expect(play[SpaceTimePanel.self].selected?.node == NodeID(2))
   }
 
-  @Test(.long) func `it never draws outside of its rect, at any size`() throws {
+  @Test(.long) func `the diagram never draws out of bounds at any size`() throws {
     let play = try Self.scene(Size(140, 40))
     let world = play.world
     var state: UInt64 = 11
@@ -356,7 +364,7 @@ import Workloads
     }
   }
 
-  @Test(.long) func `random keys in the view trap nowhere`() throws {
+  @Test(.long) func `random keys never crash the view`() throws {
     let keys = [
       "up", "down", "left", "right", "enter", "1", "2", "3", "t", "v", ".", ",", "z", "c", "escape",
     ]
@@ -371,24 +379,28 @@ import Workloads
     }
   }
 
-  @Test(.long) func `a frame of a long run reads no more than the window`() throws {
-    let card = Workload.raftShaped.system.schema.description
+  @Test(.long) func `a frame of a long run reads a bounded number of events`() throws {
+    let description = Workload.raftShaped.system.schema.description
     var world = Workload.raftShaped.system
-      .make(Setup(seed: 1, roster: Roster(nodes: card.nodes, clients: card.clients)))
-    for _ in 0..<40_000 { guard world.step() else { break } }
+      .make(Setup(seed: 1, roster: Roster(nodes: description.nodes, clients: description.clients)))
+    for _ in 0..<40_000 {
+      guard world.step() else { break }
+    }
     let limit = SpaceTimeEvents.limit
-    let chronicle = SpaceTimeEvents(world, from: .zero, to: world.now)
+    let window = SpaceTimeEvents(world, from: .zero, to: world.now)
     #expect(world.traceCount > 4 * limit)
-    #expect(chronicle.events.count <= limit)
-    #expect(chronicle.events.last.map { $0.index >= world.traceCount - 5 } ?? false)
+    #expect(window.events.count <= limit)
+    let lastEvent = try #require(window.events.last)
+    #expect(lastEvent.index >= world.traceCount - 5)
     for index in [0, 1, world.traceCount / 2, world.traceCount - 1] {
-      let found = world.firstTraceIndex(after: world.traceEvent(index).time)
-      #expect(found > index)
-      #expect(found == world.traceCount || world.traceEvent(found).time > world.traceEvent(index).time)
+      let nextIndex = world.firstTraceIndex(after: world.traceEvent(index).time)
+      #expect(nextIndex > index)
+      #expect(
+        nextIndex == world.traceCount || world.traceEvent(nextIndex).time > world.traceEvent(index).time)
     }
   }
 
-  @Test func `a line of the trace without words is about the same as with them`() throws {
+  @Test func `traceEvent and traceLine agree on every event`() throws {
     let world = try Self.scene(Size(80, 24)).world
     for index in 0..<world.traceCount {
       let event = world.traceEvent(index)

@@ -7,8 +7,9 @@ import Testing
 @testable import App
 @testable import Views
 
+/// Invariants of the cluster's panes across many sizes, themes and systems.
 @Suite struct SweepTests {
-  /// Panes drawn by hand at `rect` on a canvas full of `#`, which must stay outside of it.
+  /// Returns each pane in several states, for each hand-built screen.
   private static func panes(_ theme: Theme) -> [any Pane] {
     let screens = [Screen.all["election"], Screen.all["failover"], Screen.all["lane"]].compactMap { $0 }
     return screens.flatMap { screen -> [any Pane] in
@@ -28,7 +29,7 @@ import Testing
     }
   }
 
-  @Test(.long) func `no pane draws outside of its rect or traps at any size`() {
+  @Test(.long) func `no pane crashes or draws out of bounds at any size`() {
     for pane in Self.panes(Theme()) {
       for width in [0, 1, 2, 3, 5, 8, 13, 20, 31, 45, 60, 78] {
         for height in [0, 1, 2, 3, 4, 5, 7, 9, 13, 22] {
@@ -47,7 +48,7 @@ import Testing
     }
   }
 
-  @Test(.long) func `the plainest level is ASCII only and mono has no colours`() {
+  @Test(.long) func `the ASCII monochrome theme uses only ASCII and no colors`() {
     for pane in Self.panes(Theme(.mono, glyphs: .ascii)) {
       for size in [Size(30, 8), Size(63, 19), Size(120, 40)] {
         var canvas = Canvas(size)
@@ -60,7 +61,7 @@ import Testing
     }
   }
 
-  @Test(.long) func `no card covers another for up to nine nodes and six clients in any shape`() {
+  @Test(.long) func `cards never overlap with up to nine nodes and six clients in any shape`() {
     let rects = [(38, 10), (61, 17), (78, 11), (78, 16), (98, 30), (130, 44), (20, 4)].map {
       Rect(x: 1, y: 1, width: $0.0, height: $0.1)
     }
@@ -72,9 +73,9 @@ import Testing
           let groups = [
             (name: "eu", members: Array(0..<half)), (name: "us", members: Array(half..<count)),
           ].filter { !$0.members.isEmpty }
-          for grouped in [[], groups] {
+          for grouping in [[], groups] {
             for rect in rects {
-              let members = Members(shape: shape, nodes: count, near: near, groups: grouped)
+              let members = Members(shape: shape, nodes: count, near: near, groups: grouping)
               let arrangement = Arrangement(members, in: rect)
               let cards = Array(arrangement.cards.values)
               #expect(
@@ -91,28 +92,31 @@ import Testing
     }
   }
 
-  @Test func `all nodes and clients of a usual system have a card at 80x24`() {
-    let room = Rect(x: 2, y: 2, width: 76, height: 11)
+  @Test func `up to nine nodes and two clients all get a card at 80x24`() {
+    let area = Rect(x: 2, y: 2, width: 76, height: 11)
     for shape in [Shape.ring, .row, .tiers, .regions, .tree] {
       for count in 1...9 {
-        let arrangement = Arrangement(Members(shape: shape, nodes: count, near: [0, count - 1]), in: room)
+        let arrangement = Arrangement(Members(shape: shape, nodes: count, near: [0, count - 1]), in: area)
         #expect(arrangement.cards.count == count + 2, "\(shape) \(count)")
       }
     }
   }
 
-  @Test(.long) func `every system of the catalog can be drawn while it runs`() {
+  @Test(.long) func `every system in the catalog can be drawn while it runs`() {
     for entry in Catalog.netsplit.all {
-      let card = entry.schema.description
-      var world = entry.make(Setup(seed: 7, roster: Roster(nodes: card.nodes, clients: card.clients)))
-      for milli in stride(from: Int64(0), through: 2000, by: isSweep ? 250 : 1000) {
-        world.run(until: Scenes.at(milli))
+      let description = entry.schema.description
+      var world = entry.make(
+        Setup(seed: 7, roster: Roster(nodes: description.nodes, clients: description.clients)))
+      for milliseconds in stride(from: Int64(0), through: 2000, by: isSweep ? 250 : 1000) {
+        world.run(until: Scenes.at(milliseconds))
         for size in ScreenTests.sizes {
           var canvas = Canvas(size)
           DiagramPane(Scene(world), theme: Theme()).draw(on: &canvas, in: Rect(size))
           let picture = canvas.rows.joined(separator: "\n")
-          let missing = world.nodes.filter { $0.inspection?.isSpare == false && !picture.contains($0.name) }
-          #expect(missing.map(\.name) == [], "\(card.name) at \(milli) ms:\n\(picture)")
+          let missingNodes = world.nodes.filter {
+            $0.inspection?.isSpare == false && !picture.contains($0.name)
+          }
+          #expect(missingNodes.map(\.name) == [], "\(description.name) at \(milliseconds) ms:\n\(picture)")
           EventsPane(world, theme: Theme()).draw(on: &canvas, in: Rect(size))
         }
       }

@@ -8,12 +8,13 @@ import Testing
 @testable import App
 @testable import Views
 
-/// Logs as tapes, and numbers as bars: what they show of any system that has such tables.
+/// The panels that draw a system's tables as logs and as bar charts.
 @Suite struct TapePanelTests {
   private static func panel(_ play: Play, _ id: PanelID) throws -> [String] {
     play.drawn().part(try #require(play.layout[id])).rows
   }
-  /// West has written 1 to `count`, one each 300 ms.
+
+  /// Returns a Raft run in the log view, after west has written the values 1 to `count`, 300 ms apart.
   private static func written(_ count: Int, _ size: Size = Size(80, 24)) throws -> Play {
     var play = try Play.free("raft", seed: 21, size)
     _ = play.run(line: "seek 1s")
@@ -24,17 +25,17 @@ import Testing
     return play
   }
 
-  @Test func `each log is a row, and a mark says how far it is committed`() throws {
+  @Test func `each log is a row, with a marker at its commit index`() throws {
     let rows = try Self.panel(Self.written(2), .tape)
     for node in ["n1", "n2", "n3", "n4", "n5"] {
-      let place = try #require(rows.firstIndex { $0.contains(" \(node) ") }, "\(rows)")
-      #expect(rows[place].contains("1:cart=1") && rows[place].contains("1:cart=2"), "\(rows)")
-      #expect(rows[place + 1].contains("committed"), "\(rows)")
+      let index = try #require(rows.firstIndex { $0.contains(" \(node) ") }, "\(rows)")
+      #expect(rows[index].contains("1:cart=1") && rows[index].contains("1:cart=2"), "\(rows)")
+      #expect(rows[index + 1].contains("committed"), "\(rows)")
     }
   }
 
   @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(200, 60), Size(44, 12)])
-  func `the end of a long tape is seen, a sign says that there is more, and left leads to the start`(
+  func `a long log shows its end and an overflow arrow, and scrolls left to its start`(
     _ size: Size
   ) throws {
     var play = try Self.written(40, size)
@@ -48,7 +49,7 @@ import Testing
     #expect(start.contains { $0.contains("│1:-") }, "\(start)")
   }
 
-  @Test func `marks at one place stand below each other where a row has no room for them`() throws {
+  @Test func `markers at the same offset are stacked if they don't fit in one row`() throws {
     var play = try Play.free("kafka", seed: 35)
     for line in ["op producer send ana 20", "op producer send ana 30", "seek 250ms", "view tape records"] {
       _ = play.run(line: line)
@@ -58,7 +59,7 @@ import Testing
     #expect(text.contains("HW") && text.contains("offset") && !text.contains("…"), "\(rows)")
   }
 
-  @Test func `the longest bar fills the room, and each has its number`() throws {
+  @Test func `the longest bar fills the width, and each bar shows its value`() throws {
     var play = try Play.free("two-phase-commit")
     _ = play.run(line: "view bars nodes money")
     let rows = try Self.panel(play, .barChart)
@@ -70,7 +71,7 @@ import Testing
     #expect(rows.contains { $0.contains("paris") && !$0.contains("█") }, "\(rows)")
   }
 
-  @Test func `v leads to both, and an unknown table is named with the nearest one`() throws {
+  @Test func `v switches from logs to bars, and an unknown table gets a suggestion`() throws {
     var play = try Self.written(1)
     _ = play.update(.character("v"))
     #expect(play.workspace.stage == .barChart)
@@ -80,7 +81,7 @@ import Testing
     #expect(play.status.hasPrefix("No table of entries \"nodes\""))
   }
 
-  @Test func `one line of a lesson chooses the table and how it is shown`() throws {
+  @Test func `a lesson's panel line chooses both the table and its view`() throws {
     func play(_ line: String) throws -> Play {
       let text = """
         ---

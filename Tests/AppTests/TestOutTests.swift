@@ -6,11 +6,11 @@ import Testing
 
 @testable import App
 
-/// Who knows a chapter may pass it at once.
+/// A learner who already knows a chapter can test out of it.
 @Suite struct TestOutTests {
   typealias Home = AppFlowTests.Home
 
-  /// The program with the first lesson selected, and then `o`.
+  /// Starts the first chapter's test-out by pressing `o` on its first lesson.
   private static func opened(_ home: Home) throws -> App {
     var app = home.app()
     app.resize(to: Size(100, 30))
@@ -19,26 +19,30 @@ import Testing
     #expect(play.lesson?.isTestOut == true)
     return app
   }
+
   private static func run(_ app: App) -> Play? {
     app.play
   }
+
   private static func type(_ lines: [String], _ app: inout App) {
     for line in lines {
       for key in (":" + line).unicodeScalars.map(Key.init(typed:)) + [.enter] { _ = app.update(key) }
       while app.isWorking { app.work() }
     }
   }
-  /// Reaches the stretch of the chapter's last lesson: a thousand dawns with enough messengers.
+
+  /// Commands that reach the chapter's final stretch goal, with enough messengers for a thousand nights.
   private static let enoughMessengers = [
     "link g1-g2 1s loss 30%", "set k 0", "set nights 1000", "set dawn 2s", "set copies 4", "seek 3010s",
   ]
+
   private static let chapter = [
     "what-is-a-distributed-system", "unreliable-networks", "timeouts", "failure-detectors", "idempotency",
     "retry-storms",
     "two-generals",
   ]
 
-  @Test(.long) func `the stretch of the last lesson, without a hint, passes the chapter`() throws {
+  @Test(.long) func `reaching the last lesson's stretch goal without a hint completes the chapter`() throws {
     let home = Home()
     var app = try Self.opened(home)
     #expect(try #require(Self.run(app)).status.hasPrefix("Test-out: solve this without a hint"))
@@ -48,7 +52,7 @@ import Testing
     let progress = home.files.progressFile.read().progress
     for id in Self.chapter {
       #expect(progress.state(of: id) == .done && progress.isTestedOnly(id), "\(id)")
-      #expect(progress.step(in: id) == nil, "its own place stays what it was")
+      #expect(progress.step(in: id) == nil, "a test-out doesn't save a position in the lesson")
     }
     #expect(progress.state(of: "split-brain") == .untouched)
     _ = app.update(.escape)
@@ -59,7 +63,7 @@ import Testing
     #expect(Progress.lessonsDone(app.menu) == Self.chapter.count)
   }
 
-  @Test func `another end of it passes nothing, and leaving it is leaving`() throws {
+  @Test func `leaving a test-out without reaching the goal saves no progress`() throws {
     let home = Home()
     var app = try Self.opened(home)
     Self.type(["set scheduling automatic", "seek 2s"], &app)
@@ -78,6 +82,6 @@ import Testing
 }
 
 extension Progress {
-  /// How many lessons the menu calls done.
+  /// Returns the number of lessons that the menu marks as done.
   fileprivate static func lessonsDone(_ menu: Menu) -> Int { menu.rows.count { $0.view.mark == .done } }
 }

@@ -5,6 +5,7 @@ import Testing
 @testable import App
 @testable import Views
 
+/// The panes that show text: the menu, lesson pages, help, the prompt and the bars.
 @Suite struct TextPaneTests {
   private func look(
     at name: String, _ sizes: [Size] = [Size(80, 24)], _ make: (Theme) -> any Pane
@@ -16,20 +17,22 @@ import Testing
     }
   }
 
-  @Test func `the menu looks as reviewed`() throws {
+  @Test func `the menu matches its golden files`() throws {
     try look(at: "menu", [Size(80, 24), Size(200, 60), Size(40, 12)]) {
       MenuPane(TextScenes.menu(selected: 8), theme: $0)
     }
     try look(at: "menu-first") { MenuPane(TextScenes.firstMenu, theme: $0) }
   }
-  @Test func `every page of a lesson looks as reviewed`() throws {
+
+  @Test func `every kind of lesson page matches its golden file`() throws {
     for page in try TextScenes.pages() {
       try look(at: "lesson-\(page.name)", [Size(80, 5), Size(37, 19), Size(100, 26)]) {
         LessonPane(page.view, theme: $0, isFocused: true)
       }
     }
   }
-  @Test func `help, prompt and choice look as reviewed`() throws {
+
+  @Test func `help, the prompt and the picker match their golden files`() throws {
     try look(at: "help-keys") { TextScenes.help($0) }
     try look(at: "help-machine") {
       var pane = TextScenes.help($0)
@@ -47,11 +50,11 @@ import Testing
     let lessons = try TextScenes.pages().flatMap { page in
       [0, 7].map { LessonPane(page.view, offset: $0, theme: theme, isFocused: true) as any Pane }
     }
-    var machine = TextScenes.help(theme)
-    machine.page = .machine
+    var machineHelp = TextScenes.help(theme)
+    machineHelp.page = .machine
     let others: [any Pane] = [
       MenuPane(TextScenes.menu(), theme: theme), MenuPane(TextScenes.firstMenu, theme: theme),
-      MenuPane(MenuView([], selected: 3), theme: theme), TextScenes.help(theme), machine,
+      MenuPane(MenuView([], selected: 3), theme: theme), TextScenes.help(theme), machineHelp,
       HelpPane([], filter: "zzz", selected: 4, theme: theme), TextScenes.prompt(theme),
       TextScenes.wrongPrompt(theme),
       PromptPane(String(repeating: "x", count: 300), cursor: 300, theme: theme),
@@ -60,7 +63,7 @@ import Testing
     return lessons + others + TextScenes.bars(theme)
   }
 
-  @Test(.long) func `no text pane draws outside of its rect or traps at any size`() throws {
+  @Test(.long) func `no text pane crashes or draws out of bounds at any size`() throws {
     for pane in try Self.panes(Theme()) {
       for width in [0, 1, 2, 3, 4, 5, 6, 8, 13, 24, 37, 60, 76] {
         for height in [0, 1, 2, 3, 4, 5, 6, 7, 9, 13, 20] {
@@ -80,20 +83,20 @@ import Testing
     }
   }
 
-  @Test(.long) func `text panes are ASCII at the plainest level and have no colours in mono`() throws {
+  @Test(.long) func `text panes use only ASCII and no colors in the ASCII monochrome theme`() throws {
     for pane in try Self.panes(Theme(.mono, glyphs: .ascii)) {
       for size in [Size(20, 4), Size(80, 24), Size(200, 60)] {
         var canvas = Canvas(size)
         pane.draw(on: &canvas, in: Rect(size))
         #expect(canvas.cells.allSatisfy { $0.scalar.isASCII && $0.style.foreground == -1 })
-        // A sign that has no plain form would have become a question mark.
+        // A glyph without an ASCII fallback would show up as a question mark.
         let text = canvas.rows.joined().replacing("? help", with: "").replacing("? f1", with: "")
         #expect(!text.contains(" ?"), "\(type(of: pane)): \(canvas.rows.filter { $0.contains(" ?") })")
       }
     }
   }
 
-  // MARK: What must be seen
+  // MARK: Visibility
 
   private func rows(_ pane: any Pane, _ size: Size) -> [String] {
     var canvas = Canvas(size)
@@ -101,52 +104,61 @@ import Testing
     return canvas.rows
   }
 
-  @Test(.long) func `the picked option and how sure one is stay in sight in every slot of a lesson`() throws {
+  @Test(.long) func `the selected option and confidence stay visible at every lesson panel size`() throws {
     for name in ["picked", "sure"] {
       for size in [Size(80, 5), Size(37, 19), Size(42, 30)] {
-        let shown = rows(LessonPane(try TextScenes.page(name), theme: Theme()), size).joined()
-        #expect(shown.contains("►2") && shown.contains(" likely "), "\(name) at \(size)")
+        let text = rows(LessonPane(try TextScenes.page(name), theme: Theme()), size).joined()
+        #expect(text.contains("►2") && text.contains(" likely "), "\(name) at \(size)")
       }
     }
   }
+
   @Test func `scrolling reaches every row of a page and stops at the last`() throws {
     let rect = Rect(Size(80, 5))
     var pane = LessonPane(try TextScenes.page("predict"), theme: Theme())
-    let last = pane.maxOffset(in: rect)
-    #expect(last > 0)
-    pane.offset = last
-    let end = rows(pane, Size(80, 5))
+    let maxOffset = pane.maxOffset(in: rect)
+    #expect(maxOffset > 0)
+    pane.offset = maxOffset
+    let bottomRows = rows(pane, Size(80, 5))
     let option = try #require(try TextScenes.page("predict").quiz?.options.last?.text)
-    #expect(end.joined().contains(option.prefix(12)) && end.joined().contains("▲ end"))
+    #expect(bottomRows.joined().contains(option.prefix(12)) && bottomRows.joined().contains("▲ end"))
     pane.offset = 1000
-    #expect(rows(pane, Size(80, 5)) == end)
+    #expect(rows(pane, Size(80, 5)) == bottomRows)
   }
-  @Test func `the selected row of the menu is in sight at every size`() throws {
+
+  @Test func `the selected menu row is visible at every size`() throws {
     for index in TextScenes.menu().rows.indices {
       for size in [Size(40, 12), Size(80, 24), Size(100, 16)] {
         let pane = MenuPane(TextScenes.menu(selected: index), theme: Theme())
-        let selected = rows(pane, size).filter { $0.contains("►") }
-        #expect(selected.count == 1, "row \(index) at \(size)")
+        let selectedRows = rows(pane, size).filter { $0.contains("►") }
+        #expect(selectedRows.count == 1, "row \(index) at \(size)")
       }
     }
   }
-  @Test func `a footer that does not fit keeps the way to help and out`() {
+
+  @Test func `a truncated footer keeps the help and quit keys`() {
     let footer = TextScenes.bars(Theme())[2]
     let row = rows(footer, Size(60, 1))[0]
     #expect(row.contains("…  ? help  q quit"))
     #expect(!rows(footer, Size(200, 1))[0].contains("…"))
   }
-  @Test func `the title never gives up the clock`() {
+
+  @Test func `the title bar always shows the clock`() {
     for width in 40...120 {
       let row = rows(TextScenes.bars(Theme())[0], Size(width, 1))[0]
       #expect(row.contains("|| PAUSED  00:04.182  x1/8"), "\(width): \(row)")
       #expect(row.contains("Cut"), "\(width): \(row)")
     }
   }
-  @Test func `the box of a mistake points at it`() {
-    let shown = rows(TextScenes.wrongPrompt(Theme()), Size(80, 4))
-    let place = shown[3].firstIndex(of: "9").map { shown[3].distance(from: shown[3].startIndex, to: $0) }
-    let mark = shown[2].firstIndex(of: "▼").map { shown[2].distance(from: shown[2].startIndex, to: $0) }
-    #expect(mark != nil && mark == place.map { $0 - 1 })
+
+  @Test func `the error box points at the mistake`() {
+    let lines = rows(TextScenes.wrongPrompt(Theme()), Size(80, 4))
+    let digitColumn = lines[3].firstIndex(of: "9").map {
+      lines[3].distance(from: lines[3].startIndex, to: $0)
+    }
+    let pointerColumn = lines[2].firstIndex(of: "▼").map {
+      lines[2].distance(from: lines[2].startIndex, to: $0)
+    }
+    #expect(pointerColumn != nil && pointerColumn == digitColumn.map { $0 - 1 })
   }
 }

@@ -8,17 +8,20 @@ import Wording
 @testable import App
 @testable import Views
 
-/// Pages of real lessons, and a menu with everything in it.
+/// Fixtures for the text panes: pages of real lessons, a menu with every kind of row, overlays and bars.
 enum TextScenes {
   private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
-  /// All files below `lessons`, without `.lesson.md`. So a new lesson is tested without a line in a list.
+
+  /// The path of every lesson, relative to `lessons` and without `.lesson.md`. New lessons are picked up
+  /// automatically.
   static var lessonPaths: [String] {
     get throws {
       let files = try FileManager.default.subpathsOfDirectory(atPath: root.appending(path: "lessons").path())
       return files.filter { $0.hasSuffix(".lesson.md") }.map { $0.replacing(".lesson.md", with: "") }.sorted()
     }
   }
+
   static func lesson(_ path: String) throws -> Lesson {
     let text = try String(contentsOf: root.appending(path: "lessons/\(path).lesson.md"), encoding: .utf8)
     let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
@@ -26,52 +29,53 @@ enum TextScenes {
     return lesson
   }
 
-  /// Pages of the lesson about two primaries, each as a learner comes to it.
+  /// Returns named snapshots of the split-brain lesson, taken as a learner works through it.
   static func pages() throws -> [(name: String, view: LessonView)] {
     let lesson = try lesson("05-consensus/25-split-brain")
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson)
     var pages: [(String, LessonView)] = []
-    func note(_ name: String) { pages.append((name, LessonView(run, session: session))) }
+    func capture(_ name: String) { pages.append((name, LessonView(run, session: session))) }
     run.open(step: "hook", in: &session)
-    note("read")
+    capture("read")
     _ = run.next(in: &session)
-    note("predict")
+    capture("predict")
     run.pick(2)
-    note("picked")
+    capture("picked")
     run.rate(3)
-    note("sure")
+    capture("sure")
     _ = run.commit(in: &session)
-    note("committed")
+    capture("committed")
     _ = run.next(in: &session)
-    note("run")
+    capture("run")
     run.finishRun(in: &session)
-    note("scored")
+    capture("scored")
     _ = run.next(in: &session)
-    note("quiz")
+    capture("quiz")
     run.pick(2)
     run.rate(2)
     _ = run.commit(in: &session)
-    note("right")
+    capture("right")
     _ = run.next(in: &session)
     _ = run.hint()
     _ = run.hint()
-    note("goal")
+    capture("goal")
     for command in ["partition n1 west | n2 n3 east", "op west write cart \"book\""] {
       if let parsed = try? session.text.parse(command) { try session.submit(parsed) }
       session.advance(by: .seconds(1))
     }
     run.refresh(&session)
-    note("parts")
+    capture("parts")
     run.open(step: "rule", in: &session)
     _ = run.next(in: &session)
     _ = run.next(in: &session)
-    note("contrast")
+    capture("contrast")
     run.open(step: "check", in: &session)
     while !run.isFinished { _ = run.next(in: &session) }
-    note("finished")
+    capture("finished")
     return pages
   }
+
   static func page(_ name: String) throws -> LessonView {
     try pages().first { $0.name == name }?.view ?? LessonView(lesson: "", title: "", step: 0, of: 0)
   }
@@ -112,6 +116,7 @@ enum TextScenes {
           ]),
       ], selected: selected, tally: "1 of 3 lessons done", status: "3 lessons, 3 systems, 2 recordings.")
   }
+
   static var firstMenu: MenuView {
     var menu = menu(selected: 0)
     menu.sections.removeFirst()
@@ -131,16 +136,19 @@ enum TextScenes {
         .init("c", "crash or restart the node"), .init("? f1", "this help; Enter runs the selected row"),
       ] + (1...20).map { .init("\($0)", "row \($0)") }, filter: filter, selected: selected, theme: theme)
   }
+
   static func prompt(_ theme: Theme) -> PromptPane {
     PromptPane(
       "partition n", cursor: 11,
       completions: ["n1", "n2", "n3", "west", "east", "rest", "|"].map { .init($0, "a node or a client") },
       selected: 1, theme: theme)
   }
+
   static func wrongPrompt(_ theme: Theme) -> PromptPane {
     PromptPane(
       "crash n9", cursor: 8, problem: .init(at: 6, "there is no node n9; did you mean \"n1\"?"), theme: theme)
   }
+
   static func choice(_ theme: Theme) -> ChoicePane {
     ChoicePane(
       "Send a client request",
@@ -149,6 +157,7 @@ enum TextScenes {
         .init("east write cart \"lamp\"", "near n2"), .init("east ...", "type your own"),
       ], selected: 1, theme: theme)
   }
+
   static func bars(_ theme: Theme) -> [any Pane] {
     [
       TitleBar(

@@ -8,7 +8,7 @@ import Testing
 @testable import App
 @testable import Views
 
-/// A lesson in another language on the screen, and the setting for it.
+/// Translated lessons and the language setting.
 @Suite struct TranslatedLessonTests {
   private static func german() throws -> Lesson {
     let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
@@ -19,7 +19,7 @@ import Testing
     return lesson
   }
 
-  @Test func `a question in German looks as reviewed`() throws {
+  @Test func `a German question matches its golden files`() throws {
     let lesson = try Self.german()
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: "predict")
     play.size = Size(80, 24)
@@ -31,13 +31,13 @@ import Testing
     }
   }
 
-  @Test func `the configuration may name a language`() {
+  @Test func `the configuration file can set a language`() {
     let (settings, problems) = Settings.parse("lang de # German\nlang Deutsch\n")
     #expect(settings.languages?.tags == ["de"])
     #expect(problems.map(\.description) == ["2:6: expected en or de, found \"Deutsch\""])
   }
 
-  @Test func `a language that is set is that of the next lesson`() throws {
+  @Test func `a language change takes effect with the next lesson`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()
     func type(_ line: String) throws {

@@ -7,9 +7,9 @@ import Testing
 @testable import App
 @testable import Views
 
-/// Every view at every size that a terminal can have, also those that nobody would choose.
+/// Draws every view across the range of terminal sizes, including absurdly small ones.
 @Suite struct ViewSweepTests {
-  /// Sizes from nothing up to where the program says that there is too little room. A sweep takes all.
+  /// Sizes from 0x0 up to the largest that is still too small to use. Only a sweep tests them all.
   static let tiny: [Size] = {
     var sizes = (0...12).flatMap { width in (0...5).map { Size(width, $0) } }
     if !isSweep { sizes.removeAll { $0.width > 3 && !($0.width + $0.height).isMultiple(of: 3) } }
@@ -18,12 +18,15 @@ import Testing
     }
     return sizes
   }()
+
+  /// The minimum usable size, sizes just below the common ones, and a very large size.
   static let edges = [
     Size(40, 12), Size(79, 23), Size(99, 29), Size(139, 39), Size(199, 59), Size(300, 100),
   ]
+
   private static let marker = Cell("q", Style(foreground: 3))
 
-  /// The panels of a run, what lies over it, and two runs beside each other, each as something to draw.
+  /// Returns a named drawing closure for each panel, the overlay and the comparison, or one for the menu.
   static func parts(_ content: Views.Content) -> [(String, (inout Canvas, Rect, Theme) -> Void)] {
     switch content {
     case .menu(let menu):
@@ -45,7 +48,7 @@ import Testing
             "overlay",
             { canvas, rect, theme in
               let status = Rect(x: rect.x, y: rect.maxY - 1, width: rect.width, height: min(1, rect.height))
-              // What lies over a run takes all of the screen; here the screen is the rectangle.
+              // Overlays cover the whole screen, so draw on a separate canvas the size of the rectangle.
               var screen = Canvas(Size(rect.width, rect.height))
               let inside = Rect(x: 0, y: status.y - rect.y, width: status.width, height: status.height)
               play.draw(overlay, on: &screen, in: Rect(screen.size), status: inside, theme: theme)
@@ -60,7 +63,7 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Views.names) func `no view traps or leaves its rectangle`(_ name: String) throws {
+  @Test(.long, arguments: Views.names) func `no view crashes or draws out of bounds`(_ name: String) throws {
     let content = try Views.content(name, Size(100, 30))
     for (part, draw) in Self.parts(content) {
       for size in Self.tiny {
@@ -83,48 +86,54 @@ import Testing
   }
 
   @Test(.long, arguments: Views.names)
-  func `every view is a whole screen at every size`(_ name: String) throws {
+  func `every view draws a usable screen at every size`(_ name: String) throws {
     for size in Self.tiny + Self.edges {
       let content = try Self.made.value(name)
-      let rich = content.canvas(size)
-      let plain = content.canvas(size, Theme(.dark, glyphs: .ascii))
-      #expect(plain.cells.allSatisfy { $0.scalar.isASCII }, "\(name) at \(size.width)x\(size.height)")
-      // A sign that has no plain form would have become a question mark.
-      func asks(_ canvas: Canvas) -> Int { canvas.cells.count { $0.scalar == "?" } }
-      #expect(asks(rich) == asks(plain), "\(name) at \(size.width)x\(size.height)")
+      let unicodeCanvas = content.canvas(size)
+      let asciiCanvas = content.canvas(size, Theme(.dark, glyphs: .ascii))
+      #expect(asciiCanvas.cells.allSatisfy { $0.scalar.isASCII }, "\(name) at \(size.width)x\(size.height)")
+      // A glyph without an ASCII fallback would show up as a question mark.
+      func questionMarkCount(_ canvas: Canvas) -> Int { canvas.cells.count { $0.scalar == "?" } }
+      #expect(
+        questionMarkCount(unicodeCanvas) == questionMarkCount(asciiCanvas),
+        "\(name) at \(size.width)x\(size.height)")
       guard size.width >= 40, size.height >= 12 else { continue }
-      #expect(!plain.rows.joined().contains("too small"))
-      #expect(plain.rows.count { !$0.allSatisfy { $0 == " " } } > 3, "\(name) at \(size) is empty")
+      #expect(!asciiCanvas.rows.joined().contains("too small"))
+      #expect(asciiCanvas.rows.count { !$0.allSatisfy { $0 == " " } } > 3, "\(name) at \(size) is empty")
     }
   }
+
   private static let made = Made()
 
-  @Test(.long) func `every sign on the screens is one column wide for the C library too`() throws {
-    let name = try #require(dlsym(nil, "wcwidth"))
-    let columns = unsafeBitCast(name, to: (@convention(c) (Int32) -> Int32).self)
+  @Test(.long) func `wcwidth agrees that every glyph on the screen is one column wide`() throws {
+    let symbol = try #require(dlsym(nil, "wcwidth"))
+    let columns = unsafeBitCast(symbol, to: (@convention(c) (Int32) -> Int32).self)
     let locale = try #require(
       newlocale(LC_CTYPE_MASK, "C.UTF-8", nil) ?? newlocale(LC_CTYPE_MASK, "en_US.UTF-8", nil))
-    let before = uselocale(locale)
+    let previousLocale = uselocale(locale)
     defer {
-      uselocale(before)
+      uselocale(previousLocale)
       freelocale(locale)
     }
-    var seen: Set<Unicode.Scalar> = []
+    var scalars: Set<Unicode.Scalar> = []
     for name in Views.names {
       let content = try Self.made.value(name)
-      for size in [Size(100, 30), Size(200, 60)] { seen.formUnion(content.canvas(size).cells.map(\.scalar)) }
+      for size in [Size(100, 30), Size(200, 60)] {
+        scalars.formUnion(content.canvas(size).cells.map(\.scalar))
+      }
     }
-    #expect(seen.count > 100)
-    for scalar in seen {
+    #expect(scalars.count > 100)
+    for scalar in scalars {
       #expect(columns(Int32(scalar.value)) == 1, "U+\(String(scalar.value, radix: 16))")
     }
   }
 }
 
-/// Views that are made once for all sizes.
+/// A thread-safe cache, so that each view is built once and then drawn at every size.
 final class Made: @unchecked Sendable {
   private let lock = NSLock()
   private var contents: [String: Views.Content] = [:]
+
   func value(_ name: String) throws -> Views.Content {
     try lock.withLock {
       if let content = contents[name] { return content }

@@ -10,9 +10,9 @@ import Testing
 @testable import App
 @testable import Views
 
-/// All views of the program as whole screens, each made by the commands and keys that lead to it.
+/// A full-screen example of every view, each reached with the commands and keys that a user would enter.
 enum Views {
-  /// What is on the screen: a run with what lies over it, or the course menu.
+  /// A run, including any overlay, or the course menu.
   enum Content {
     case play(Play)
     case menu(MenuView)
@@ -32,13 +32,14 @@ enum Views {
     }
   }
 
-  /// Lines of the prompt and keys, in the order in which they are given: `:` begins a line.
+  /// The input that leads to a view.
   struct Recipe: Sendable {
     var system = "heartbeat-failover"
-    /// The lesson and the step that are open, instead of free play.
+    /// The lesson and step to open; nil for free play.
     var lesson: (path: String, step: String)?
+    /// Each step is a command, such as `:seek 2s`, or a space-separated list of keys.
     var steps: [String]
-    /// Whether an older test has its pictures.
+    /// Whether another suite already has golden files for this view.
     var isPictured = false
 
     func play(_ size: Size) throws -> Play {
@@ -55,11 +56,11 @@ enum Views {
     }
     private func opened() throws -> Play {
       if let lesson {
-        let text = try TextScenes.lesson(lesson.path)
-        return Play(LessonRun(text), LessonRun.session(for: text), step: lesson.step)
+        let source = try TextScenes.lesson(lesson.path)
+        return Play(LessonRun(source), LessonRun.session(for: source), step: lesson.step)
       }
-      let card = try Catalog.netsplit.entry(named: system).schema.description
-      let roster = Roster(nodes: card.nodes, clients: card.clients)
+      let description = try Catalog.netsplit.entry(named: system).schema.description
+      let roster = Roster(nodes: description.nodes, clients: description.clients)
       return Play(
         Session(Scenario(system: try Catalog.netsplit.entry(named: system), seed: 1, roster: roster)))
     }
@@ -69,11 +70,13 @@ enum Views {
     ":seek 2s", ":partition n1 west | n2 n3 east", ":seek 4s", ":op west write cart book",
     ":op east write cart lamp", ":seek 5s",
   ]
+
   private static let stale = [
     ":seek 1s", ":partition n1 west | n2 n3 east", ":seek 3s", ":op west write cart book", ":seek 3500ms",
     ":op east write cart lamp", ":seek 4s", ":op east read cart", ":seek 5s", ":op west read cart",
     ":seek 6s",
   ]
+
   private static func lesson(_ step: String, _ steps: String...) -> Recipe {
     Recipe(lesson: ("05-consensus/25-split-brain", step), steps: steps)
   }
@@ -142,7 +145,8 @@ enum Views {
         ":bookmark alone", ":replay alone as majority with set rule majority", ":compare alone majority",
       ], isPictured: true),
   ]
-  /// Everything that can fill the screen; `menu` is the course.
+
+  /// The name of every example, including the two states of the course menu.
   static let names = recipes.keys.sorted() + ["menu", "menu-first"]
 
   static func content(_ name: String, _ size: Size) throws -> Content {
@@ -151,29 +155,32 @@ enum Views {
     case "menu-first": return .menu(TextScenes.firstMenu)
     default:
       var play = try #require(recipes[name]).play(size)
-      // Work is shown as it is after some slices.
-      if name == "work" { for _ in 0..<20 { play.work() } }
+      // Stop partway, so that the progress bar is visible.
+      if name == "work" {
+        for _ in 0..<20 { play.work() }
+      }
       if name == "chaos" { play.finishWork() }
       return .play(play)
     }
   }
 }
 
+/// Compares every view and cluster shape with its golden file.
 @Suite struct ViewTests {
-  /// The views whose pictures are here and nowhere else.
+  /// The views whose golden files no other suite checks.
   static let pictured = Views.recipes.filter { !$0.value.isPictured }.keys.sorted()
 
-  @Test(.long, arguments: pictured) func `every view looks as reviewed`(_ name: String) throws {
+  @Test(.long, arguments: pictured) func `every view matches its golden file`(_ name: String) throws {
     try Golden.look(at: "view-\(name)", sizes: [Size(80, 24)]) { try Views.content(name, $0).canvas($0, $1) }
   }
 
   @Test(.long, arguments: ["tree", "tiers", "regions"])
-  func `every shape looks as reviewed`(_ shape: String) throws {
+  func `every cluster shape matches its golden file`(_ shape: String) throws {
     let screen = Self.screen(shape)
     try Golden.look(at: "shape-\(shape)") { screen.draw($0, $1) }
   }
 
-  /// Shapes that no system has yet, with the roster of five and two regions.
+  /// Returns a screen with five nodes in two regions, arranged in the given shape.
   static func screen(_ shape: String) -> Screen {
     var scene = DiagramTests.regions
     if let shape = Shape(rawValue: shape) { scene.shape = shape }

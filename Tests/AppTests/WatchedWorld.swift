@@ -1,32 +1,39 @@
 import Engine
 import Foundation
 
-/// What is seen of the worlds of a run: how much is read of them. It can also stop time in them.
+/// Counts how much data is read from a run's worlds, and can block them from advancing.
 final class Watch: @unchecked Sendable {
   private let condition = NSCondition()
-  private var (count, isShut) = (0, false)
+  private var count = 0
+  private var isShut = false
 
-  /// The number of records, operations and rows that were read so far.
+  /// The number of trace records, operations and rows read so far.
   var reads: Int { condition.withLock { count } }
   func read(_ number: Int = 1) { condition.withLock { count += number } }
 
-  /// Lets nothing happen until `open`.
+  /// Blocks the worlds from advancing until `unblock()` is called.
   func shut() { condition.withLock { isShut = true } }
+
   func open() {
     condition.withLock {
       isShut = false
       condition.broadcast()
     }
   }
-  func pass() { condition.withLock { while isShut { condition.wait() } } }
+
+  func pass() {
+    condition.withLock {
+      while isShut { condition.wait() }
+    }
+  }
 }
 
-/// A world that tells its watch what is read of it.
+/// A wrapper around a world that reports reads to a `WorldProbe`, and waits while the probe blocks it.
 struct WatchedWorld: World {
   var inner: any World
   let watch: Watch
 
-  /// A system whose worlds are all watched.
+  /// Returns a copy of a system whose worlds all report to the probe.
   static func entry(_ system: SystemEntry, _ watch: Watch) -> SystemEntry {
     SystemEntry(schema: system.schema) { WatchedWorld(inner: system.make($0), watch: watch) }
   }
@@ -35,10 +42,12 @@ struct WatchedWorld: World {
     watch.pass()
     return inner.step()
   }
+
   mutating func run(until end: Instant) {
     watch.pass()
     inner.run(until: end)
   }
+
   mutating func run(until end: Instant, mostEvents: Int) -> Bool {
     watch.pass()
     return inner.run(until: end, mostEvents: mostEvents)
@@ -49,15 +58,18 @@ struct WatchedWorld: World {
   func traceEvent(_ index: Int) -> TraceEvent { counted(1, inner.traceEvent(index)) }
   func operation(_ number: Int) -> Engine.Operation { counted(1, inner.operation(number)) }
   var history: [Engine.Operation] { counted(inner.operationCount, inner.history) }
+
   func rows(of table: String, columns: Columns) -> [[Value]]? {
     let rows = inner.rows(of: table, columns: columns)
     return counted(rows?.count ?? 0, rows)
   }
+
   var digest: UInt64 { counted(inner.traceCount, inner.digest) }
   func digest(stride: Int) -> UInt64 { counted(inner.traceCount / stride, inner.digest(stride: stride)) }
-  private func counted<Answer>(_ number: Int, _ answer: Answer) -> Answer {
-    watch.read(number)
-    return answer
+
+  private func counted<Output>(_ readCount: Int, _ output: Output) -> Output {
+    watch.read(readCount)
+    return output
   }
 
   var schema: Schema { inner.schema }
@@ -82,7 +94,7 @@ struct WatchedWorld: World {
   var areLinksUsual: Bool { inner.areLinksUsual }
   var sides: [[NodeID]] { inner.sides }
   var traceCount: Int { inner.traceCount }
-  func losses(since oldest: Instant, among most: Int) -> [Int] { inner.losses(since: oldest, among: most) }
+  func losses(since oldest: Instant, among limit: Int) -> [Int] { inner.losses(since: oldest, among: limit) }
   var landmarkCount: Int { inner.landmarkCount }
   func landmark(_ index: Int) -> Int { inner.landmark(index) }
   var epochCount: Int { inner.epochCount }
@@ -96,8 +108,10 @@ struct WatchedWorld: World {
   var traceBytes: Int { inner.traceBytes }
   func global(_ name: String) -> Value? { inner.global(name) }
   func series(_ name: String) -> [Int] { inner.series(name) }
+
   mutating func apply(_ command: Command, by origin: Origin) throws(CommandError) {
     try inner.apply(command, by: origin)
   }
+
   mutating func replay(_ command: Command, by origin: Origin) { inner.replay(command, by: origin) }
 }

@@ -8,9 +8,10 @@ import Wording
 @testable import App
 @testable import Views
 
-/// Why something is as it is: what the sentence says, and where Enter goes.
+/// The explanations that `y` gives and where Enter then jumps, plus filtering and searching events.
 @Suite struct WhyTests {
-  static func failover(_ commands: [(Int64, String)], until milli: Int64) throws -> Play {
+  /// Plays a primary-backup run up to `end`, submitting each command at its time. Times are in milliseconds.
+  static func failover(_ commands: [(Int64, String)], until end: Int64) throws -> Play {
     var session = Session(
       Scenario(
         system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 3,
@@ -19,12 +20,13 @@ import Wording
       session.advance(by: .milliseconds(time) - (session.now - .zero))
       try session.submit(try session.text.parse(line))
     }
-    session.advance(by: .milliseconds(milli) - (session.now - .zero))
+    session.advance(by: .milliseconds(end) - (session.now - .zero))
     var play = Play(session)
     play.size = Size(140, 40)
     return play
   }
-  /// Puts the inspector's cursor on the first line of a subject.
+
+  /// Moves the inspector's cursor to the first line about a subject.
   static func inspect(at subject: InspectorRow.Subject, of node: Int, _ play: inout Play) throws {
     play.selection = .node(NodeID(node))
     play.workspace.focus = .inspector
@@ -35,41 +37,43 @@ import Wording
     Issue.record("the inspector has no line for \(subject)")
   }
 
-  @Test func `the event that raised an epoch is named, and Enter jumps there`() throws {
+  @Test func `y names the event that raised the epoch, and Enter jumps there`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
     try Self.inspect(at: .field("epoch"), of: 1, &play)
     let count = play.world.traceCount
     _ = play.update(.character("y"))
     #expect(play.status.hasPrefix("n2's epoch became 2 at 1."), "\(play.status)")
     #expect(play.status.hasSuffix("when the timer promote fired. Enter jumps there."), "\(play.status)")
-    #expect(play.world.traceCount == count, "asking moves nothing")
+    #expect(play.world.traceCount == count, "y doesn't move the playhead")
     _ = play.update(.enter)
     #expect(play.world.traceCount < count)
-    let there = play.world.node(NodeID(1)).inspection?["epoch"]
-    #expect(there == .int(2))
+    let epoch = play.world.node(NodeID(1)).inspection?["epoch"]
+    #expect(epoch == .int(2))
     _ = play.update(.character(","))
     #expect(play.world.node(NodeID(1)).inspection?["epoch"] == .int(1))
     _ = play.update(.character("G"))
     #expect(play.world.traceCount == count)
   }
 
-  @Test func `y and Enter by turns go from what is so to what it came from`() throws {
+  @Test func `alternating y and Enter follows the chain of causes backward`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
     _ = play.update(.character("2"))
-    var told: [String] = []
+    var explanations: [String] = []
     for _ in 0..<4 {
       _ = play.update(.character("y"))
-      told.append(play.status)
+      explanations.append(play.status)
       _ = play.update(.enter)
     }
-    #expect(told[0].hasPrefix("n2 last changed at 1."), "\(told)")
-    #expect(told[0].contains("when the timer promote fired: role (now primary)"), "\(told)")
-    #expect(told[1].contains("It was set at") && told[1].contains("when heartbeat"), "\(told)")
-    #expect(told[2].contains("n1 sent it at"), "\(told)")
-    #expect(told[3].contains("when the timer heartbeat fired"), "\(told)")
+    #expect(explanations[0].hasPrefix("n2 last changed at 1."), "\(explanations)")
+    #expect(explanations[0].contains("when the timer promote fired: role (now primary)"), "\(explanations)")
+    #expect(
+      explanations[1].contains("It was set at") && explanations[1].contains("when heartbeat"),
+      "\(explanations)")
+    #expect(explanations[2].contains("n1 sent it at"), "\(explanations)")
+    #expect(explanations[3].contains("when the timer heartbeat fired"), "\(explanations)")
   }
 
-  @Test func `another key than Enter leaves the answer behind`() throws {
+  @Test func `any key other than Enter dismisses the explanation`() throws {
     for key in [Key.escape, .character("1"), .down] {
       var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
       _ = play.update(.character("y"))
@@ -79,14 +83,14 @@ import Wording
     }
   }
 
-  @Test func `a filter for a node and for what is received lists what that node received`() throws {
+  @Test func `filtering by node and kind lists the messages that the node received`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
     _ = play.run(line: "filter node n2 kind receive")
-    let listed = play[EventsPanel.self].scan.found.map(play.world.traceEvent)
-    #expect(!listed.isEmpty && listed.allSatisfy { $0.node == NodeID(1) && $0.kind == .receive })
+    let events = play[EventsPanel.self].scan.found.map(play.world.traceEvent)
+    #expect(!events.isEmpty && events.allSatisfy { $0.node == NodeID(1) && $0.kind == .receive })
   }
 
-  @Test func `Enter goes nowhere once another moment is shown`() throws {
+  @Test func `Enter no longer jumps once the playhead has moved`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
     _ = play.update(.character("y"))
     _ = play.update(.character("."))
@@ -95,7 +99,7 @@ import Wording
     #expect(play.session.now == now)
   }
 
-  @Test func `conditions, links and clocks are told by the command that changed them`() throws {
+  @Test func `node conditions, links and clocks are explained by the command that changed them`() throws {
     var play = try Self.failover(
       [(500, "freeze n3"), (800, "cut n1>n2"), (900, "clock n2 +400ms")], until: 1_500)
     try Self.inspect(at: .condition, of: 2, &play)
@@ -113,18 +117,18 @@ import Wording
     #expect(play.status == "n3>n2 hasn't changed since the start of the run.")
   }
 
-  @Test func `a message is told by its send, and a held one by what holds it`() throws {
+  @Test func `a message is explained by its send, and a held message by the hold`() throws {
     var play = try Self.failover([], until: 1_005)
-    let flight = try #require(play.world.flights.first)
-    play.selection = .message(flight.name)
+    let message = try #require(play.world.flights.first)
+    play.selection = .message(message.name)
     _ = play.update(.character("y"))
-    #expect(play.status.contains("was sent at \(clock(flight.sent)) s, when"), "\(play.status)")
-    _ = play.run(line: "hold \(play.text.print(flight.name))")
+    #expect(play.status.contains("was sent at \(clock(message.sent)) s, when"), "\(play.status)")
+    _ = play.run(line: "hold \(play.text.print(message.name))")
     _ = play.update(.character("y"))
     #expect(play.status.contains("has been held since 1.005 s"), "\(play.status)")
   }
 
-  @Test func `what a node believes is held against the truth`() throws {
+  @Test func `a node's beliefs are checked against the actual state`() throws {
     let play = try Self.failover([(1_000, "crash n1")], until: 1_300)
     let beliefs = BeliefCheck.all(of: NodeID(1), in: Scene(play.world), play.world.schema.nodeFields)
     #expect(beliefs.map(\.sentence).contains("believes n1 is primary; actually, n1 is down"), "\(beliefs)")
@@ -135,18 +139,19 @@ import Wording
     #expect(BeliefCheck.all(of: NodeID(0), in: Scene(stream.world), stream.world.schema.nodeFields).isEmpty)
   }
 
-  @Test func `a filter lists what fits and counts it`() throws {
+  @Test func `a filter lists and counts the matching events`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 6_000)
     _ = play.run(line: "filter node n2 kind receive text vote")
     let world = play.world
-    let wanted = (0..<world.traceCount).filter { index in
+    let expected = (0..<world.traceCount).filter { index in
       let line = world.traceLine(index)
       return line.kind == .receive && (line.node == NodeID(1) || line.other == NodeID(1))
         && EventScan.words(line, world.roster).contains("vote")
     }
-    // Of a text only what is seen is looked for, until an arrow goes further.
-    let found = play[EventsPanel.self].scan.found
-    #expect(found.count >= min(wanted.count, play.size.height) && found == wanted.suffix(found.count))
+    // A text filter scans only enough to fill the screen, until the user scrolls further.
+    let matches = play[EventsPanel.self].scan.found
+    #expect(
+      matches.count >= min(expected.count, play.size.height) && matches == expected.suffix(matches.count))
     _ = play.run(line: "filter kind timer")
     let timers = (0..<world.traceCount).filter { world.traceKind($0) == .timer }
     #expect(play[EventsPanel.self].scan.found == timers && !timers.isEmpty)
@@ -154,7 +159,7 @@ import Wording
     play.workspace.isZoomed = true
     let text = Golden.text(FogTests.screen(play, Size(100, 30)))
     #expect(text.contains("\(timers.count) of \(world.traceCount)") && text.contains("filter kind timer"))
-    // Back in time the list is shorter, and whole again at the edge.
+    // Seeking back shortens the list, and returning to the latest moment restores it.
     _ = play.run(line: "seek 2s")
     _ = play.run(line: "seek end")
     play.refreshPanels()
@@ -167,17 +172,19 @@ import Wording
     #expect(play[EventsPanel.self].filter == .all)
   }
 
-  @Test func `a scan in small parts finds the same as one of all`() throws {
+  @Test func `an incremental scan finds the same events as a full scan`() throws {
     let play = try Self.failover([(1_000, "crash n1"), (3_000, "restart n1")], until: 20_000)
-    let question = EventScan.Question(filter: EventFilter(node: "n1"), viewpoint: nil, generation: 1)
-    var whole = EventScan()
-    var parts = EventScan()
-    whole.follow(play.world, question, limit: .max / 4)
-    while !parts.isComplete || parts.question == nil { parts.follow(play.world, question, limit: 37) }
-    #expect(parts.found == whole.found && whole.found.count > 100)
+    let query = EventScan.Question(filter: EventFilter(node: "n1"), viewpoint: nil, generation: 1)
+    var fullScan = EventScan()
+    var incrementalScan = EventScan()
+    fullScan.follow(play.world, query, limit: .max / 4)
+    while !incrementalScan.isComplete || incrementalScan.question == nil {
+      incrementalScan.follow(play.world, query, limit: 37)
+    }
+    #expect(incrementalScan.found == fullScan.found && fullScan.found.count > 100)
   }
 
-  @Test func `a text is found back in the events, and marked without colour`() throws {
+  @Test func `find searches backward through the events and highlights matches in reverse video`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
     play.workspace.focus = .events
     play.workspace.isZoomed = true
@@ -197,20 +204,21 @@ import Wording
     "why", "why g1", "why g1 2", "save-scenario my lesson.md", "find vote granted", "find next",
     "find previous", "filter off", "filter node n2",
     "filter kind receive", "filter node n2 kind receive text vote for 3", "filter text x=1 | y",
-  ]) func `commands for looking are read as they are printed`(_ line: String) throws {
+  ]) func `view commands round-trip through parsing and printing`(_ line: String) throws {
     let command = try #require(try ViewCommand.parse(line))
     #expect(command.text == line)
     #expect(try ViewCommand.parse(command.text) == command)
   }
+
   @Test(arguments: [
     "find", "filter", "filter node", "filter kind", "filter kind vote", "filter text", "why g1 x",
   ])
-  func `a wrong command for looking is refused with its place`(_ line: String) throws {
+  func `an invalid view command is rejected with the error's column`(_ line: String) throws {
     let problem = #expect(throws: Diagnostic.self) { try ViewCommand.parse(line) }
     #expect((1...line.count + 2).contains(problem?.column ?? 0))
   }
 
-  @Test func `inspector and events look as reviewed`() throws {
+  @Test func `the inspector and the event list match their golden files`() throws {
     func inspector(_ size: Size) throws -> Play {
       var play = try Self.failover(
         [(1_000, "crash n1"), (1_200, "clock n2 +40ms drift 50ppm")], until: 1_400)
@@ -231,14 +239,14 @@ import Wording
     }
   }
 
-  @Test func `what nothing has changed is said without a verb that must agree`() throws {
+  @Test func `the explanation for an unchanged field works with a plural name`() throws {
     var play = try Self.failover([], until: 300)
     try Self.inspect(at: .field("votes"), of: 0, &play)
     _ = play.update(.character("y"))
     #expect(play.status == "Nothing has changed n1's votes since the start.")
   }
 
-  @Test func `on the tape y tells of the last mark`() throws {
+  @Test func `on the timeline, y explains the most recent marker`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
     play.workspace.focus = .timeline
     _ = play.update(.character("y"))
@@ -256,12 +264,12 @@ import Wording
     #expect(play.status == "No markers so far. Press ] to jump to the next one.")
   }
 
-  @Test func `a lost message is told by the command that stopped it`() throws {
+  @Test func `a lost message is explained by the command that caused the loss`() throws {
     var play = try Self.failover([(1_000, "partition n1 west | n2 n3")], until: 1_500)
     let world = play.world
-    let lost = try #require((0..<world.traceCount).last { world.traceKind($0) == .lost })
+    let lossIndex = try #require((0..<world.traceCount).last { world.traceKind($0) == .lost })
     play.workspace.focus = .events
-    play[EventsPanel.self].cursor = lost
+    play[EventsPanel.self].cursor = lossIndex
     _ = play.update(.character("y"))
     #expect(play.status.contains("is lost: partition between n2 and n1"), "\(play.status)")
     #expect(

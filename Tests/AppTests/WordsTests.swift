@@ -9,22 +9,22 @@ import Wording
 @testable import App
 @testable import Views
 
-/// What people read: values, times and sentences on the screen.
+/// How values, times and status messages are worded on the screen.
 @Suite struct WordsTests {
   static let systems = Catalog.netsplit.names
 
-  @Test func `a duration has one form, with its unit behind a blank`() {
-    let forms: [(Int64, String)] = [
+  @Test func `durations have one format, with a space before the unit`() {
+    let examples: [(Int64, String)] = [
       (0, "0 ms"), (40, "0.04 ms"), (308, "0.308 ms"), (1_401, "1.4 ms"), (4_803, "4.8 ms"),
       (5_000, "5 ms"), (61_207, "61 ms"), (999_999, "999 ms"), (1_000_000, "1.0 s"),
       (3_044_253, "3.0 s"), (99_999_999, "99.9 s"), (100_000_000, "100 s"), (600_000_000, "10 min"),
       (36_000_000_000, "10.0 h"), (-4_803, "-4.8 ms"), (-1_500_000, "-1.5 s"),
     ]
-    for (micro, text) in forms { #expect(brief(Duration.microseconds(micro)) == text) }
-    for micro in [Int64.min, .max] { #expect(!brief(Duration.microseconds(micro)).isEmpty) }
+    for (microseconds, text) in examples { #expect(brief(Duration.microseconds(microseconds)) == text) }
+    for microseconds in [Int64.min, .max] { #expect(!brief(Duration.microseconds(microseconds)).isEmpty) }
   }
 
-  @Test func `a note keeps its nodes and times as values until it is read`() {
+  @Test func `a note stores nodes and durations as values until it is formatted`() {
     let note: Note = "suspects \(NodeID(1)), silent for \(Duration.microseconds(2_063_784)) and \("x 5s")"
     let event = TraceEvent(
       index: 0, time: .zero, kind: .note, node: NodeID(0), other: nil, message: nil, lamport: 0)
@@ -33,29 +33,31 @@ import Wording
     #expect(line.words == "suspects b, silent for 2.063 s and x 5s")
   }
 
-  /// Plays a system with what its card asks of it, a crash and a slow link included.
+  /// Plays a system's example requests twice, then skews a clock and runs for three more seconds.
   private func play(_ system: String) throws -> Play {
     var play = try Play.free(system, seed: 2, Size(140, 40))
-    let card = play.world.schema.description
-    let asking = card.clients.first?.name ?? card.nodes.first ?? ""
-    for (index, example) in (card.examples + card.examples).enumerated() {
-      let name = card.clients.isEmpty ? asking : card.clients[index % card.clients.count].name
+    let description = play.world.schema.description
+    let defaultSender = description.clients.first?.name ?? description.nodes.first ?? ""
+    for (index, example) in (description.examples + description.examples).enumerated() {
+      let name =
+        description.clients.isEmpty
+        ? defaultSender : description.clients[index % description.clients.count].name
       _ = play.run(line: "op \(name) \(example)")
       _ = play.run(line: "seek +\(index % 2 == 0 ? 20 : 1_500)ms")
     }
-    _ = play.run(line: "clock \(card.nodes[0]) +4803us")
+    _ = play.run(line: "clock \(description.nodes[0]) +4803us")
     _ = play.run(line: "seek +3s")
     return play
   }
 
   @Test(.long, arguments: systems)
-  func `no disk and no memory shows how it is written in the program`(_ system: String) throws {
+  func `the inspector never shows Swift's debug descriptions`(_ system: String) throws {
     let play = try play(system)
     for id in play.roster.ids {
       let pane = InspectorPane(play.context.scene, selection: .node(id), theme: Theme())
-      var told = pane
-      told.details = InspectorDetails(play.world, Scene(play.world), .node(id), viewpoint: nil)
-      for line in told.lines {
+      var detailedPane = pane
+      detailedPane.details = InspectorDetails(play.world, Scene(play.world), .node(id), viewpoint: nil)
+      for line in detailedPane.lines {
         #expect(!line.contains(/[A-Za-z]\(.*:|Optional|Instant|nil|\[\[/), "\(system): \(line)")
         #expect(!line.contains(/\d(us|ms)\b/), "\(system): \(line)")
       }
@@ -63,16 +65,16 @@ import Wording
   }
 
   @Test(.long, arguments: systems)
-  func `no panel has a time in the form of the command line`(_ system: String) throws {
+  func `no panel shows a duration in command syntax`(_ system: String) throws {
     var play = try play(system)
-    // A literal inside a loop would be compiled again for each row.
+    // A regex literal inside the loop would be recompiled for each row.
     let typedTime = /\d(us|ms)\b/
     for size in [Size(140, 40), Size(200, 60)] {
       play.size = size
       for id in play.roster.ids {
         play.selection = .node(id)
         for row in play.drawn().rows where !row.contains(":") || row.contains("▲") == false {
-          // Commands stand as they are typed.
+          // Commands are shown as they were typed.
           if [":clock", ":op", "Command: clock", "lease"].contains(where: row.contains) { continue }
           #expect(!row.contains(typedTime), "\(system) \(size): \(row)")
         }
@@ -80,7 +82,7 @@ import Wording
     }
   }
 
-  @Test func `what a replica keeps for a key stands in rows of its own`() throws {
+  @Test func `a replica's versions of a key get separate rows`() throws {
     var play = try Play.free("vector-kv")
     for line in ["op ann write plan cake", "op ben write plan scones", "seek +1s"] {
       _ = play.run(line: line)
@@ -95,14 +97,14 @@ import Wording
         ]))
   }
 
-  @Test func `two timers of one name say whom they are for`() throws {
+  @Test func `timers with the same name show which node each is for`() throws {
     var play = try Play.free("heartbeat-fd", Size(140, 40))
     _ = play.run(line: "seek +1s")
     #expect(play.world.node(NodeID(0)).timers.map(\.about).sorted() == ["n1", "n2", "n3"])
     #expect(play.drawn().rows.contains { $0.contains("suspect n2") })
   }
 
-  @Test func `reads that may return several values are not called linearizable`() throws {
+  @Test func `multi-value reads aren't reported as linearizable`() throws {
     var play = try Play.free("vector-kv")
     let lines = [
       "op ann write plan cake", "op ben write plan scones", "seek +1s", "op ann read plan", "seek +1s",
@@ -113,18 +115,20 @@ import Wording
     #expect(checks.verdict == "no order guarantee")
   }
 
-  // MARK: The status
+  // MARK: Status line
+
+  private static let hintLength = " Enter jumps there.".count
 
   private func lines(_ text: String, _ width: Int, _ rows: Int) -> [String] {
-    StatusBar(StatusLine(text: String(text.dropLast(19)), hint: StatusHint.goesThere), theme: Theme()).lines(
-      width: width, rows: rows)
+    let status = StatusLine(text: String(text.dropLast(Self.hintLength)), hint: StatusHint.goesThere)
+    return StatusBar(status, theme: Theme()).lines(width: width, rows: rows)
   }
 
-  @Test func `of a long status the hint goes first, and no value is cut inside`() {
+  @Test func `a long status drops its hint first, and is never truncated inside a value`() {
     let text =
       "n3 last changed at 0.341 s: log (got greeting=hi there), vector [1 20 300]. Enter jumps there."
     #expect(lines(text, 200, 1) == [text])
-    #expect(lines(text, 80, 1) == [String(text.dropLast(19))])
+    #expect(lines(text, 80, 1) == [String(text.dropLast(Self.hintLength))])
     #expect(lines(text, 60, 1) == ["n3 last changed at 0.341 s: log (got greeting=hi there) …"])
     #expect(lines(text, 50, 1) == ["n3 last changed at 0.341 s: log …"])
     #expect(lines(text, 60, 2).joined(separator: " ") == text)
@@ -136,7 +140,7 @@ import Wording
     }
   }
 
-  @Test func `a long status takes one of the two rows of keys, and nothing else moves`() throws {
+  @Test func `a long status borrows a footer row, and nothing else moves`() throws {
     let size = Size(80, 24)
     let short = ScreenLayout(size, open: [.events])
     let long = ScreenLayout(size, open: [.events], statusRows: 2)
@@ -152,23 +156,24 @@ import Wording
     #expect(rows[21].hasPrefix(" n2 last changed at") && rows[22].contains("primary (now n2)"), "\(rows)")
   }
 
-  // MARK: A moment
+  // MARK: The current moment
 
-  @Test func `a step tells the event, what its node says, what changed there and whom it told`() throws {
+  @Test func `a step reports the event, the node's note, its state changes and the messages it sent`() throws
+  {
     var play = try Play.free("heartbeat-failover", seed: 3)
     _ = play.run(line: "crash n1")
     for _ in 0..<60 where !play.status.contains("takes over") { _ = play.update(.character(".")) }
-    let told = play.status
-    #expect(told.contains("timer promote fires. n"), "\(told)")
-    #expect(told.contains("gets no heartbeats and promotes itself; takes over as primary in epoch 2."))
-    #expect(told.contains("Now role primary, epoch 2, primary n"), "\(told)")
-    #expect(told.contains(" sends syncLog, heartbeat to n1, n"), "\(told)")
+    let status = play.status
+    #expect(status.contains("timer promote fires. n"), "\(status)")
+    #expect(status.contains("gets no heartbeats and promotes itself; takes over as primary in epoch 2."))
+    #expect(status.contains("Now role primary, epoch 2, primary n"), "\(status)")
+    #expect(status.contains(" sends syncLog, heartbeat to n1, n"), "\(status)")
     _ = play.update(.character("."))
     _ = play.update(.character(","))
-    #expect(play.status == told, "the same moment is told the same way from both sides")
+    #expect(play.status == status, "stepping forward or back to a moment gives the same status")
   }
 
-  @Test func `a seek says what happened last, and when`() throws {
+  @Test func `a seek reports the last event and its time`() throws {
     var play = try Play.free("heartbeat-failover")
     _ = play.run(line: "seek 1050ms")
     #expect(
@@ -177,7 +182,7 @@ import Wording
     #expect(play.status.contains("1.040"))
   }
 
-  @Test func `the title says who leads, and in fog it does not`() throws {
+  @Test func `the title bar names the leader, except from a node's viewpoint`() throws {
     var play = try Play.free("heartbeat-failover", seed: 3, Size(140, 40))
     func title() -> String { play.drawn().rows[0] }
     _ = play.run(line: "seek +1s")
@@ -193,7 +198,7 @@ import Wording
     #expect(!title().contains("no leader") && !title().contains("epoch"))
   }
 
-  /// Nodes with an epoch, of which none can lead.
+  /// A system that has epochs but no leader role.
   private struct Votes: System {
     static let description = SystemDescription(
       name: "votes", version: 1, title: "", summary: "", sources: [], leftOut: "", shape: .row,
@@ -213,7 +218,7 @@ import Wording
     }
   }
 
-  @Test func `where nothing ever leads the title does not say that nobody does`() {
+  @Test func `the title bar doesn't report a missing leader in a leaderless system`() {
     let title = Play.free(SystemEntry(Votes.self), Size(140, 40)).drawn().rows[0]
     #expect(title.contains("round 3") && !title.contains("no leader"), "\(title)")
   }
@@ -221,9 +226,9 @@ import Wording
   @Test(arguments: [
     ("ping-stream", ""), ("gossip-trio", ", i to query a node"), ("rpc", ", i to send a request"),
   ])
-  func `what i does is said as it is in this system`(_ system: String, _ words: String) throws {
+  func `the hint for i matches how the system takes requests`(_ system: String, _ hint: String) throws {
     var play = try Play.free(system, Size(140, 40))
-    #expect(play.status.hasSuffix("p to partition\(words)."), "\(play.status)")
+    #expect(play.status.hasSuffix("p to partition\(hint)."), "\(play.status)")
     _ = play.update(.character("?"))
     _ = play.update(.character("/"))
     for letter in "request".unicodeScalars { _ = play.update(.character(letter)) }
@@ -231,14 +236,14 @@ import Wording
       play.drawn().rows.contains { $0.contains("a request to a node") } == play.roster.clients.isEmpty)
   }
 
-  @Test func `an hour is told as one, and a long seek says how long it still takes`() {
+  @Test func `times of an hour or more include the hours`() {
     #expect(minutes(Instant.zero + .seconds(3_599)) == "59:59.000")
     #expect(minutes(Instant.zero + .seconds(36_000)) == "10:00:00.000")
   }
 
   // MARK: Keys
 
-  @Test func `the footer names what a key does now`() throws {
+  @Test func `the footer shows what a key currently does`() throws {
     var play = try Play.free("heartbeat-failover", Size(140, 40))
     func label(_ key: String) -> String? { play.footer.first { $0.key == key }?.label }
     #expect(label("space") == "play")
@@ -246,7 +251,7 @@ import Wording
     #expect(label("space") == "pause")
   }
 
-  @Test func `a click on the sign for more keys opens the list of them`() {
+  @Test func `clicking the footer's ellipsis opens the key list`() {
     let bar = FooterBar(
       items: (0..<40).map { ("k\($0)", "does something") } + [("?", "help"), ("q", "leave")], pinned: 2,
       theme: Theme())
@@ -256,7 +261,7 @@ import Wording
     #expect(!keys.contains(Key("…")))
   }
 
-  @Test func `Tab names a panel as its frame does`() throws {
+  @Test func `Tab announces a panel by its title`() throws {
     var play = try Play.free("truetime", Size(140, 40))
     _ = play.update(.character("2"))
     _ = play.update(.tab)

@@ -4,8 +4,8 @@ import Lessons
 import Sessions
 import TUI
 
-/// The program's state between a key and a frame. It routes input to the current screen, performs the
-/// screen's requests, and saves what changed. `EventLoop` connects it to a terminal and a clock.
+/// The program's top-level state. It routes input to the current screen, performs the screen's requests, and
+/// saves what changed. `EventLoop` connects it to a terminal and a clock.
 package struct App {
   /// What the event loop should do after an update.
   package enum Outcome: Equatable, Sendable { case proceed, quit, repaint, suspend, copy(String) }
@@ -40,26 +40,26 @@ package struct App {
     self.settings = settings
     terminalTheme = theme
     let storageProblem = files.prepare() ? nil : "Nothing from this session will be saved: \(files.obstacle)."
-    let stored = files.progressFile.read(renaming: shelf.renamedIDs)
-    notice = storageProblem ?? stored.problem ?? problem
+    let outcome = files.progressFile.read(renaming: shelf.renamedIDs)
+    notice = storageProblem ?? outcome.problem ?? problem
     recorder = Recorder(files: files, storageProblem: storageProblem)
-    tracker = ProgressTracker(stored.progress, files: files, storageProblem: storageProblem)
-    menu = Menu(shelf: shelf, progress: stored.progress, files: files)
+    tracker = ProgressTracker(outcome.progress, files: files, storageProblem: storageProblem)
+    menu = Menu(shelf: shelf, progress: outcome.progress, files: files)
     if let newest = files.entries().first {
-      menu.offerResume(newest, shelf: shelf, progress: stored.progress)
+      menu.offerResume(newest, shelf: shelf, progress: outcome.progress)
     }
     if let notice { menu.status = notice }
   }
 
-  /// A copy of the run on the screen. Don't hold on to it while the run changes, or its storage is copied.
+  /// A copy of the run on the screen. Holding it while the run is mutated triggers a copy-on-write.
   package var play: Play? { screen.play }
   package var review: Review? { screen.review }
   package var isInMenu: Bool { if case .menu = screen { true } else { false } }
   package var theme: Theme { terminalTheme.applying(settings) }
-  /// Whether a run is playing, so that frames follow without input.
+  /// Whether a run is playing, which means that frames have to be drawn even without input.
   package var isMoving: Bool { !jobs.isRunning && play?.isMoving == true }
   /// Whether the run has work left for `work()`.
-  package var isWorking: Bool { !jobs.isRunning && play.map { $0.isWorking || $0.isReading } == true }
+  package var isWorking: Bool { !jobs.isRunning && (play?.isWorking == true || play?.isReading == true) }
   var isAuthoring: Bool { authoredFile != nil }
   /// Whether keys are queued instead of handled.
   private var isBusy: Bool { jobs.isRunning || play?.isWorking == true }
@@ -105,8 +105,8 @@ package struct App {
   }
 
   /// Shows the last run of a recording without changing the file.
-  package mutating func replay(_ last: Run, of recording: Recording) {
-    show(Launch(play: Play(replaying: last, of: recording)))
+  package mutating func replay(_ lastRun: Run, of recording: Recording) {
+    show(Launch(play: Play(replaying: lastRun, of: recording)))
   }
 
   /// Opens the questions that are due, or the final review. Returns an explanation if there's nothing to ask.
@@ -154,7 +154,7 @@ package struct App {
     if let stamps = settings.stamps, play.lesson?.layout.stamps == nil {
       play.send(.stampsChanged(stamps), to: .spaceTime)
     }
-    // An author stays with the lesson that's being written.
+    // A preview doesn't lead on to another lesson.
     if play.authoring == nil, let id = play.lesson?.lesson.header.id {
       play.following = shelf.sequel(of: id, progress: tracker.progress, onFastTrack: menu.isTrackOnly)
     }
@@ -184,18 +184,18 @@ package struct App {
     if isBusy { return updateWhileBusy(key) }
     if case .mouse(let mouse) = key { return update(mouse) }
     if case .paste(let text) = key { return paste(text) }
-    // Shortcuts work on any keyboard layout, but text is taken as it's typed.
-    guard let translated = screen.isEditingText ? key : keyboard.latin(key) else {
+    // Shortcuts are mapped to Latin letters so that they work on any layout. Text is left as typed.
+    guard let latinKey = screen.isEditingText ? key : keyboard.latin(key) else {
       report("\(key) isn't a shortcut. Switch the keyboard to Latin letters (English).")
       return .proceed
     }
     switch screen {
-    case .menu: return perform(menu.update(translated))
-    case .review: return perform(screen.updateReview { $0.update(translated) } ?? [])
+    case .menu: return perform(menu.update(latinKey))
+    case .review: return perform(screen.updateReview { $0.update(latinKey) } ?? [])
     case .play: break
     }
     return startPlayJob {
-      $0.update(translated)
+      $0.update(latinKey)
     } then: {
       $0.finishUpdate($1, previousEnd: $2)
     }
@@ -258,19 +258,20 @@ package struct App {
   private mutating func finishUpdate(_ requests: [Request], previousEnd: Instant) -> Outcome {
     screen.updatePlay { play in
       play.openPasted()
-      // Unlike playback, a step is recorded immediately, because no next frame is waiting.
+      // Playback records its position periodically, but no frame follows a step, so record it now.
       if !play.isReplay, play.session.end > previousEnd { play.noteReached() }
     }
     save()
     return perform(requests)
   }
 
-  /// Advances a playing run by some real time.
+  /// Advances a playing run by the given wall-clock time.
   package mutating func tick(_ elapsed: Duration) {
     guard isMoving else { return }
     guard play?.lesson != nil else {
       screen.updatePlay { $0.tick(elapsed) }
-      return finishTick(elapsed)
+      finishTick(elapsed)
+      return
     }
     // A lesson evaluates its conditions after every event, which can be slow.
     _ = startPlayJob {
@@ -305,10 +306,10 @@ package struct App {
     }
   }
 
-  /// Reports how much real time `work()` has just taken.
+  /// Tells the run how much wall-clock time the last slices of `work()` took.
   mutating func note(workTime: Duration) { screen.updatePlay { $0.worked(for: workTime) } }
 
-  /// Reports how long it's been since the last key.
+  /// Tells the run how long it's been since the last key.
   mutating func note(idle: Duration) { screen.updatePlay { $0.note(idle: idle) } }
 
   /// Reloads the author's lesson if its file was saved. Returns whether it was.
@@ -342,7 +343,7 @@ package struct App {
 
   // MARK: Jobs
 
-  /// Runs `work` in the background if there's an event loop to keep responsive, and otherwise right here.
+  /// Runs `work` in the background if there's an event loop to keep responsive, and otherwise synchronously.
   private mutating func startJob<Product: Sendable>(
     _ work: @escaping @Sendable (TaskProgress) -> Product,
     then completion: @escaping (inout App, Product) -> Outcome
@@ -421,7 +422,7 @@ package struct App {
     case .openSystem(let name): try open(system: name)
     case .openRecording(let path): try resume(path)
     case .resetProgress:
-      // Leave the lesson first, or it would save its place again.
+      // Leave the lesson first, or it would save its position again.
       close()
       screen = .menu
       showMenu(status: tracker.reset())
@@ -439,7 +440,7 @@ package struct App {
       let isSaved = recorder.isEnabled && files.keep(copied: copy.text)
       report(copy.confirmation(savedTo: isSaved ? files.copied : nil))
       return .copy(copy.text)
-    case .write(let path, let text, let what): report(files.create(path, text, what: what))
+    case .write(let path, let text, let summary): report(files.create(path, text, what: summary))
     }
     return nil
   }

@@ -1,13 +1,14 @@
 import TUI
 
-/// Connects an `App` to a terminal and the wall clock. While nothing moves, it sleeps until a key arrives.
+/// Connects an `App` to a terminal and the wall clock. When idle, it blocks until a key arrives.
 package struct EventLoop {
-  /// The most real time that one frame plays, so a run doesn't jump ahead after the process was suspended.
+  /// The cap on one frame's elapsed time, so a run doesn't jump ahead after the process was suspended.
   private static let longestTick = Duration.milliseconds(250)
   private static let filePollInterval = Duration.milliseconds(250)
   private static let jobPollInterval = Duration.milliseconds(5)
-  /// How often a lesson gets the chance to offer a hint to an idle learner, and for how long.
+  /// How often a lesson gets the chance to offer a hint to an idle learner.
   private static let idlePollInterval = Duration.seconds(30)
+  /// The idle time after which the loop stops polling.
   private static let longestIdleTime = Duration.seconds(120)
 
   private enum Exit {
@@ -23,7 +24,7 @@ package struct EventLoop {
 
   /// Runs the program until the learner quits or a signal ends it.
   ///
-  /// - Parameter longestWait: How long handling a key may block the screen before it moves to the background.
+  /// - Parameter maxWait: How long handling a key may block the screen before it moves to the background.
   /// - Returns: The signal that ended the program, or nil if the learner quit.
   package static func run(
     _ app: inout App, on terminal: inout some Terminal, frameInterval: Duration = .milliseconds(33),
@@ -43,7 +44,7 @@ package struct EventLoop {
     self.frameInterval = frameInterval
   }
 
-  /// Draws a frame if one is needed, waits for a key, lets time pass, and handles the keys.
+  /// Draws a frame if one is needed, waits for a key, advances the run, and handles the keys.
   private mutating func iterate(_ app: inout App, on terminal: inout some Terminal) -> Exit? {
     if needsFrame {
       terminal.setMouse(app.settings.mouse)
@@ -95,8 +96,8 @@ package struct EventLoop {
   private mutating func handleKeys(
     startingWith first: Key?, in app: inout App, on terminal: inout some Terminal
   ) -> Exit? {
-    while let queued = app.dequeueKey() {
-      if let exit = apply(app.update(queued), to: &terminal) { return exit }
+    while let key = app.dequeueKey() {
+      if let exit = apply(app.update(key), to: &terminal) { return exit }
     }
     var next = first
     while let key = next {

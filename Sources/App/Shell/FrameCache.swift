@@ -1,9 +1,9 @@
 import Views
 import TUI
 
-/// Keeps the last frame, so that a playing run only redraws what moves.
+/// Caches the last frame, so that a playing run only redraws what moves.
 ///
-/// Messages move in every frame, the cluster is redrawn ten times a second, and text three times. Nobody
+/// Messages are redrawn in every frame, the cluster ten times a second, and text three times a second. Nobody
 /// reads faster than that, and it keeps digits from flickering.
 struct FrameCache {
   // Both are slightly less than a whole number of frames.
@@ -12,9 +12,9 @@ struct FrameCache {
 
   let diagram = DiagramCache()
   private var canvas = Canvas(Size(0, 0))
-  /// The real time since the whole frame was drawn.
+  /// The wall-clock time since the whole frame was drawn.
   private var textAge = FrameCache.textInterval
-  /// The real time since the cluster was drawn.
+  /// The wall-clock time since the cluster was drawn.
   private var clusterAge = Duration.zero
 
   mutating func invalidate() { textAge = Self.textInterval }
@@ -24,7 +24,7 @@ struct FrameCache {
     clusterAge += elapsed
   }
 
-  /// Keeps a frame that was drawn from scratch.
+  /// Caches a frame that was drawn from scratch.
   mutating func store(_ frame: Canvas) {
     canvas = frame
     textAge = .zero
@@ -36,7 +36,7 @@ struct FrameCache {
     guard play.isMoving, textAge < Self.textInterval, canvas.size == size, diagram.hasGround else {
       return nil
     }
-    // Other pictures move too, and can't be redrawn on their own.
+    // Other views also animate, but don't support partial redraws.
     guard play.context.home == .diagram, play.comparing == nil else { return nil }
     canvas.dirtyRows = .none
     if clusterAge < Self.clusterInterval, diagram.redraw(play.world, on: &canvas) { return canvas }

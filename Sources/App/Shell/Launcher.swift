@@ -14,7 +14,7 @@ struct Launcher {
   /// The slow part of a launch, which can run in the background.
   typealias Job = @Sendable (TaskProgress) -> Result<Launch, StoreError>
 
-  /// The reason that a chapter can't be tested out of.
+  /// Thrown if a chapter has no test-out.
   struct NoTestOut: Error {
     let message: String
   }
@@ -32,13 +32,13 @@ struct Launcher {
     if step == nil, lesson.keepsSettings, let savedStep, let path = newestRecording(of: id, in: savedStep) {
       return try recording(at: path)
     }
-    let start = try step.map { try lesson.step(named: $0).id } ?? savedStep
+    let startStep = try step.map { try lesson.step(named: $0).id } ?? savedStep
     var run = LessonRun(lesson)
     // A finished lesson has no saved step, and starts over.
     if savedStep != nil { run.restore(progress) }
     return { [run] task in
       task.begin("Opening \(lesson.header.title)")
-      let play = Play(run, LessonRun.session(for: lesson), step: start)
+      let play = Play(run, LessonRun.session(for: lesson), step: startStep)
       return .success(Launch(play: play, destination: .newFile(named: id)))
     }
   }
@@ -63,20 +63,20 @@ struct Launcher {
     }
   }
 
-  /// Prepares the test for the chapter that contains a lesson; nil if the lesson is unknown.
+  /// Prepares the test-out for the chapter that contains a lesson; nil if the lesson is unknown.
   ///
   /// - Throws: `NoTestOut` if the chapter has no test, or the error from loading its last lesson.
   func testOut(ofChapterOf id: String) throws -> Launch? {
-    guard let last = shelf.chapter(of: id).last else { return nil }
-    let lesson = try shelf.lesson(last.id)
+    guard let lastEntry = shelf.chapter(of: id).last else { return nil }
+    let lesson = try shelf.lesson(lastEntry.id)
     guard lesson.scorecard == nil else {
-      throw NoTestOut(message: "This chapter has no test-out: pass \"\(last.title)\" to complete it.")
+      throw NoTestOut(message: "This chapter has no test-out: pass \"\(lastEntry.title)\" to complete it.")
     }
     guard let play = Play(testOutOf: lesson) else {
       throw NoTestOut(
-        message: "This chapter has no test-out: its last lesson, \(last.title), has no stretch goal.")
+        message: "This chapter has no test-out: its last lesson, \(lastEntry.title), has no stretch goal.")
     }
-    return Launch(play: play, destination: .newFile(named: last.id))
+    return Launch(play: play, destination: .newFile(named: lastEntry.id))
   }
 
   /// Prepares an author's preview of a lesson file.
@@ -98,8 +98,8 @@ struct Launcher {
   /// Returns the path of a lesson's newest recording, provided that it ends in the given step.
   private func newestRecording(of lesson: String, in step: String) -> String? {
     guard let newest = files.entries().first(where: { $0.name.hasPrefix(lesson) }),
-      let place = try? files.read(newest.path, systems: shelf.systems).recording.lesson
+      let position = try? files.read(newest.path, systems: shelf.systems).recording.lesson
     else { return nil }
-    return place.lesson == lesson && place.step == step ? newest.path : nil
+    return position.lesson == lesson && position.step == step ? newest.path : nil
   }
 }

@@ -20,7 +20,7 @@ struct PanelCopy {
 
   var text: String { lines.joined(separator: "\n") + "\n" }
 
-  /// Returns the status message, which names the file that has a second copy, if there is one.
+  /// Returns the status message, including the path if the text was also saved to a file.
   func confirmation(savedTo path: String?) -> String {
     "Copied \(lines.count) lines of \(panel.rawValue)" + (path.map { ", also to \($0)." } ?? ".")
   }

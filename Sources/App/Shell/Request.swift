@@ -10,9 +10,9 @@ package enum Request: Equatable, Sendable {
   case repaint
   case suspend
   case openLesson(String, step: String?)
-  /// Show the reference card of the lesson with this id.
+  /// Show the reference card of the lesson with this ID.
   case openCard(String)
-  /// Open the test for the chapter that contains the lesson with this id.
+  /// Open the test-out for the chapter that contains the lesson with this ID.
   case openTestOut(String)
   case openSystem(String)
   case openRecording(String)
@@ -25,7 +25,7 @@ package enum Request: Equatable, Sendable {
   case reviewed(Progress.Answer)
   case set(Setting)
   case toggleMouse
-  /// Create a file at a path with some text. `what` describes the text for the status line.
+  /// Create a file at a path with some text. The last value describes the text for the status line.
   case write(String, String, what: String)
   /// Copy a panel's text to the terminal's clipboard.
   case copy(PanelID)

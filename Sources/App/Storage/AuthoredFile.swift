@@ -2,14 +2,15 @@ import Platform
 import Sessions
 import Lessons
 
-/// The file of a lesson that somebody writes while it is shown.
+/// A lesson file that an author is previewing, which is polled for changes.
 struct AuthoredFile: Sendable {
-  /// What tells one saved version from another.
+  /// The file attributes that change when an editor saves the file.
   private struct Stamp: Equatable {
     let modified: Date?
     let size: Int?
     let number: Int?
   }
+
   let path: String
   private var stamp: Stamp?
 
@@ -18,11 +19,11 @@ struct AuthoredFile: Sendable {
     stamp = Self.stamp(of: path)
   }
 
-  /// Whether it was saved since it was looked at last. One that is gone for a moment, as editors do it, was
-  /// not.
+  /// Returns whether the file has been saved since the last call. A missing file doesn't count as a change,
+  /// because some editors remove it briefly while saving.
   mutating func hasChanged() -> Bool {
-    guard let now = Self.stamp(of: path), now != stamp else { return false }
-    stamp = now
+    guard let current = Self.stamp(of: path), current != stamp else { return false }
+    stamp = current
     return true
   }
 
@@ -36,14 +37,14 @@ struct AuthoredFile: Sendable {
   }
 }
 
-/// What the screen shows to an author besides the lesson.
+/// The extra state that the screen shows while an author previews a lesson.
 struct Authoring: Equatable, Sendable {
-  /// What is wrong with the file as it was saved last; the lesson on the screen is the version before.
+  /// The errors in the last saved version. While there are any, the screen shows the last valid version.
   var problems: [String] = []
 
-  /// Each with its place, without the file, which the author knows.
+  /// Returns one message per error, with its location in the file. The author already knows the file's name.
   static func problems(_ error: LessonFileError) -> [String] {
-    if case .lesson(_, let found) = error { return found.map(\.description) }
+    if case .lesson(_, let diagnostics) = error { return diagnostics.map(\.description) }
     return error.lines
   }
 }

@@ -3,21 +3,25 @@ import Engine
 import Lessons
 import Sessions
 
-/// The program's own files, and the only place below the command line that touches them or the calendar.
+/// The user's files on disk: progress, recordings and configuration. It also supplies today's date.
 package struct PersonalFiles: Sendable {
-  /// Where everything of a person is kept: `$XDG_STATE_HOME/netsplit`.
+  /// The folder for saved state, `$XDG_STATE_HOME/netsplit`.
   private let state: String
-  /// A path that never exists, for an environment that names no home. Another folder would not do, because
-  /// other users could read what lies there, or put something there first.
+  /// A path that can't exist, used if the environment has no home folder. Falling back to a shared folder
+  /// would let other users read the files or plant their own.
   private static let nowhere = "/dev/null/netsplit"
+  /// The path of the folder that holds the recordings.
   package var recordings: String { path(of: .recordings) }
+  /// The path of the progress file.
   package var progress: String { path(of: .progress) }
+  /// The path of the file that captures standard error.
   package var log: String { path(of: .log) }
 
-  /// What is kept in the folder of the person's state, by its name there.
+  /// A file or folder in the state folder. The raw value is its name.
   package enum Part: String, CaseIterable, Sendable {
     case progress, recordings, log, copied
-    /// What it holds, for `netsplit help files`.
+
+    /// A description of the contents, for `netsplit help files`.
     package var sentence: String {
       switch self {
       case .progress: "a text file: which lessons are done, where you left the others, and your answers"
@@ -27,11 +31,12 @@ package struct PersonalFiles: Sendable {
       }
     }
   }
+
   private func path(of part: Part) -> String { "\(state)/\(part.rawValue)" }
 
-  /// What the person likes: `$XDG_CONFIG_HOME/netsplit/config`.
+  /// The path of the configuration file, `$XDG_CONFIG_HOME/netsplit/config`.
   package let configuration: String
-  /// Where names of files begin that a person types.
+  /// The folder that relative paths typed by the user are resolved against.
   private let working: String
 
   package init(environment: [String: String]) {
@@ -45,16 +50,17 @@ package struct PersonalFiles: Sendable {
       .first { $0.hasPrefix("/") } ?? FileManager.default.currentDirectoryPath
   }
 
-  /// Whether the environment says where to keep things.
+  /// Whether the environment names a folder for saved state.
   package var hasPlace: Bool { state != PersonalFiles.nowhere }
-  /// Why nothing can be kept, after `prepare` has failed.
+
+  /// Why nothing can be saved. Only meaningful after `prepare()` has failed.
   package var obstacle: String {
     hasPlace
       ? "\(shownPath(recordings)) isn't writable"
       : "neither HOME nor \(PersonalFolder.state.variable) points to a usable folder"
   }
 
-  /// Makes the folders. False when that is not possible: then nothing is kept.
+  /// Creates the folders, accessible only to the user. Returns false if they aren't writable.
   package func prepare() -> Bool {
     let manager = FileManager.default
     try? manager.createDirectory(
@@ -62,71 +68,79 @@ package struct PersonalFiles: Sendable {
     return manager.isWritableFile(atPath: recordings)
   }
 
-  /// Writes a text into a new file of the person's own; says what came of it.
-  func create(_ name: String, _ text: String, what: String) -> String {
+  /// Writes text to a new file that the user named. Returns a status message for success or failure.
+  ///
+  /// - Parameter summary: Describes the text in the success message.
+  func create(_ name: String, _ text: String, what summary: String) -> String {
     let path = name.hasPrefix("/") ? name : "\(working)/\(name)"
     do {
       try TextFile.create(path, text)
-      return "Saved to \(shownPath(path)): \(what)."
+      return "Saved to \(shownPath(path)): \(summary)."
     } catch {
-      let sentence = error.description
-      return sentence.prefix(1).uppercased() + sentence.dropFirst() + "."
+      let message = error.description
+      return message.prefix(1).uppercased() + message.dropFirst() + "."
     }
   }
 
   // MARK: Recordings
 
+  private static let recordingSuffix = ".netsplit"
+
+  /// A file in the recordings folder.
   package struct Entry: Equatable, Sendable {
     package let path: String
-    /// The file's name without its ending.
+    /// The file's name without its extension.
     package let name: String
     package let modified: Date
     package let bytes: Int
-    /// `2026-11-23 21:30`.
+
+    /// The modification time in the local time zone, such as `2026-11-23 21:30`.
     package var when: String {
       let time = LocalTime(modified)
       return "\(time.day) \(time.hour):\(time.minute)"
     }
   }
 
-  /// The newest first.
+  /// Returns the recordings, newest first. Anything that isn't a regular file is skipped.
   package func entries() -> [Entry] {
     let manager = FileManager.default
     let names = (try? manager.contentsOfDirectory(atPath: recordings)) ?? []
-    let all = names.filter { $0.hasSuffix(".netsplit") }.compactMap { name -> Entry? in
+    let entries = names.filter { $0.hasSuffix(Self.recordingSuffix) }.compactMap { name -> Entry? in
       let path = recordings + "/" + name
       guard (try? TextFile.requireRegularFile(path)) != nil else { return nil }
       let attributes = try? manager.attributesOfItem(atPath: path)
       return Entry(
-        path: path, name: String(name.dropLast(9)),
+        path: path, name: String(name.dropLast(Self.recordingSuffix.count)),
         modified: attributes?[.modificationDate] as? Date ?? .distantPast,
         bytes: (attributes?[.size] as? any BinaryInteger).map { Int(truncatingIfNeeded: $0) } ?? 0)
     }
-    return all.sorted { ($0.modified, $0.name) > ($1.modified, $1.name) }
+    return entries.sorted { ($0.modified, $0.name) > ($1.modified, $1.name) }
   }
 
-  /// A new recording, named after what is played and the moment.
+  /// Creates an empty recording, named after a lesson or system and the current time.
   package func newRecording(of subject: String) throws(StoreError) -> RecordingFile {
     let time = LocalTime(Date())
-    let moment = "\(time.day)-\(time.hour)\(time.minute)\(time.second)"
-    return try create("\(recordings)/\(subject)-\(moment)", [RecordingText.header])
+    let timestamp = "\(time.day)-\(time.hour)\(time.minute)\(time.second)"
+    return try create("\(recordings)/\(subject)-\(timestamp)", [RecordingText.header])
   }
 
-  /// A recording with these lines, named as another one with a number behind it.
+  /// Creates a recording with the given lines, named like the one at `path` plus a numeric suffix.
   func next(after path: String, _ lines: [String]) throws(StoreError) -> RecordingFile {
-    try create(String(path.dropLast(9)), lines)
+    try create(String(path.dropLast(Self.recordingSuffix.count)), lines)
   }
 
-  /// Begins a recording with these lines, under the first name that is free.
+  /// Creates a recording with the given lines, adding a numeric suffix if the name is taken.
   private func create(_ name: String, _ lines: [String]) throws(StoreError) -> RecordingFile {
     for number in 1...99 {
-      let suffix = number == 1 ? "" : "-\(number)"
-      if let file = try RecordingFile(creating: "\(name)\(suffix).netsplit", lines) { return file }
+      let suffix = (number == 1 ? "" : "-\(number)") + Self.recordingSuffix
+      if let file = try RecordingFile(creating: "\(name)\(suffix)", lines) { return file }
     }
     throw StoreError(message: "cannot write \(shownPath(name)).netsplit: it already exists")
   }
 
-  /// Reads a recording, and returns it with the text from which it was read.
+  /// Reads and parses a recording, and returns it along with its source text.
+  ///
+  /// - Throws: `StoreError` if the file can't be read or parsed.
   package func read(_ path: String, systems: Catalog) throws -> (recording: Recording, text: TextFile) {
     let text = try text(ofRecording: path)
     return (try Recording(parsing: text, systems: systems), text)
@@ -138,16 +152,20 @@ package struct PersonalFiles: Sendable {
     } catch { throw StoreError(message: error.description) }
   }
 
-  // MARK: Copies
+  // MARK: Clipboard fallback
 
+  /// The path of the file that holds the most recently copied text.
   package var copied: String { path(of: .copied) }
+
+  /// Saves copied text, for terminals without a clipboard. Returns whether it succeeded.
   func keep(copied text: String) -> Bool {
     (try? FilePath(copied).replaceFile(with: text)) != nil
   }
 
   // MARK: Settings
 
-  /// The settings of the configuration file, where there is one, and what is wrong in it, with its place.
+  /// Reads the configuration file, or returns the defaults if there is none. Each problem includes its
+  /// location in the file.
   package func readSettings() -> (settings: Settings, problems: [String]) {
     guard FileManager.default.fileExists(atPath: configuration) else { return (Settings(), []) }
     do {
@@ -161,7 +179,7 @@ package struct PersonalFiles: Sendable {
 
   package var progressFile: ProgressFile { ProgressFile(progress) }
 
-  /// The day where the person lives, counted from the beginning of 1970.
+  /// Today in the local time zone, as the number of days since January 1, 1970.
   package var today: Int { LocalTime(Date()).dayNumber }
 }
 
@@ -174,25 +192,28 @@ extension Recording {
   }
 }
 
-/// What could not be read, with its place.
+/// A failure to read, parse or write a file. The message includes the path and, if known, the line.
 package struct StoreError: Error, CustomStringConvertible {
   package let message: String
   package var description: String { message }
 }
 
-/// A recording that is being written: every line is in the file as soon as it is appended, so that a killed
-/// program loses nothing. One program writes it at a time.
+/// A recording file that's open for appending.
+///
+/// Writes are unbuffered, so nothing is lost if the process is killed. An advisory lock keeps other netsplit
+/// processes from writing to the same file.
 package struct RecordingFile: Sendable {
   package let path: String
   private let descriptor: FileDescriptor
-  /// In bytes: now, and when this program began to write.
+  /// The file's current size in bytes.
   private var size = 0
+  /// The size in bytes right after creation, or 0 if an existing file was reopened.
   private var firstSize = 0
-  /// Whether a new file should follow, before this one is too long to be read. One that was long from its
-  /// beginning has to grow first, or each command would begin a file.
+  /// Whether it's time to roll over to a new file, before this one exceeds the size limit for reading. A file
+  /// that was created large has to grow first, or every command would start another file.
   var isFull: Bool { size > max(RecordingText.mostBytes / 2, firstSize + RecordingText.mostBytes / 8) }
 
-  /// Begins a recording; nil when the path is taken.
+  /// Creates a recording with the given lines. Returns nil if the path already exists.
   init?(creating path: String, _ lines: [String]) throws(StoreError) {
     self.path = path
     do {
@@ -213,26 +234,29 @@ package struct RecordingFile: Sendable {
     }
   }
 
-  /// Goes on with a recording; a last line that was cut off is taken away first. Nil if another program
-  /// writes it, or has written to it since `text` was read.
+  /// Reopens a recording for appending, after removing any partial last line.
+  ///
+  /// Returns nil if another process has it open, or has written to it since `text` was read.
   package init?(continuing text: TextFile) throws(StoreError) {
     path = text.path
     do {
       descriptor = try .open(path, .writeOnly, options: [.append, .closeOnExec, .nonBlocking])
     } catch { throw StoreError(writing: path, error) }
-    var isLocked = false
+    var isLockedElsewhere = false
     do {
       try descriptor.lock()
-    } catch { isLocked = error == .wouldBlock }
-    if isLocked || (try? TextFile(reading: path, mayBeCut: true)) != text {
+    } catch {
+      isLockedElsewhere = error == .wouldBlock
+    }
+    if isLockedElsewhere || (try? TextFile(reading: path, mayBeCut: true)) != text {
       close()
       return nil
     }
     let data = FileManager.default.contents(atPath: path) ?? Data()
-    let whole = data.lastIndex(of: 0x0A).map { $0 + 1 } ?? 0
-    size = whole
+    let completeLength = data.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
+    size = completeLength
     do {
-      if whole < data.count { try descriptor.resize(to: Int64(whole)) }
+      if completeLength < data.count { try descriptor.resize(to: Int64(completeLength)) }
     } catch { throw StoreError(writing: path, error) }
   }
 

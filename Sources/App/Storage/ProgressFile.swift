@@ -3,30 +3,33 @@ import Engine
 import Lessons
 import Sessions
 
-/// The one file of a learner's progress, which several programs may have open.
+/// The file that stores a learner's progress, shared by every running netsplit process.
 ///
-/// It is read and written as a whole, under a lock, and replaced at once: a crash leaves the old one or the
-/// new one, and what two programs write is in it. A file that cannot be read is kept aside and never
-/// overwritten.
+/// Each update is a read-modify-write under a lock, followed by an atomic replace. A crash therefore leaves
+/// either the old version or the new one, and concurrent updates aren't lost. An unreadable file is moved to
+/// a backup, never overwritten.
 package struct ProgressFile: Sendable {
   package let path: String
   package init(_ path: String) { self.path = path }
 
+  /// The result of reading or updating the file.
   package struct Outcome: Sendable {
-    /// What the file holds now; where it could not be written, what it should hold.
+    /// The file's current contents or, if the write failed, what it should have contained.
     package var progress: Lessons.Progress
-    /// What the person should know: a file that was kept aside, or that could not be written.
+    /// A warning for the user if the file was unreadable or couldn't be written.
     package var problem: String?
     package var isWritten = false
   }
 
-  /// The progress so far. What cannot be read is kept aside.
+  /// Reads the progress. If the file is unreadable, moves it to a backup and returns empty progress.
   package func read() -> Outcome {
     guard exists else { return Outcome(progress: Lessons.Progress()) }
     return locked { current(orElse: Lessons.Progress()) } ?? unlocked(Lessons.Progress())
   }
 
-  /// The progress so far. If it uses former lesson ids, the file is migrated to the current ones.
+  /// Reads the progress, migrating the file if it uses old lesson IDs.
+  ///
+  /// - Parameter ids: Maps each old ID to its replacement.
   package func read(renaming ids: [String: String]) -> Outcome {
     let outcome = read()
     let lessons = outcome.progress.lessons + outcome.progress.answers.map(\.lesson)
@@ -34,33 +37,37 @@ package struct ProgressFile: Sendable {
     return apply([.rename(ids)], known: outcome.progress)
   }
 
-  /// The progress so far, without touching anything.
-  /// - Throws: what is wrong in the file, with its place; `cannotOpen` where there is none.
+  /// Reads the progress without locking or changing anything.
+  ///
+  /// - Throws: `TextFileError` if the file is missing or can't be read, or `StoreError` if it can't be
+  ///   parsed.
   package func peek() throws -> Lessons.Progress {
     try TextFile.requireRegularFile(path)
     return try ProgressFile.progress(in: path)
   }
 
-  /// Takes changes into the file, beside those that other programs have made.
+  /// Applies changes on top of the file's current contents, which other processes may have updated.
   ///
-  /// - Parameter known: what goes on where the file can no longer be read.
-  package func apply(_ changes: [Lessons.Progress.Change], known: Lessons.Progress) -> Outcome {
+  /// - Parameter fallback: The progress to start from if the file has become unreadable.
+  package func apply(_ changes: [Lessons.Progress.Change], known fallback: Lessons.Progress) -> Outcome {
     let outcome: Outcome? = locked {
-      var outcome = current(orElse: known)
+      var outcome = current(orElse: fallback)
       for change in changes { outcome.progress.apply(change) }
-      // What stands in the way and cannot be kept aside is not overwritten.
+      // Never overwrite an unreadable file that couldn't be backed up.
       if outcome.problem != nil, exists { return outcome }
       write(&outcome)
       return outcome
     }
     if let outcome { return outcome }
-    var unwritten = unlocked(known)
-    for change in changes { unwritten.progress.apply(change) }
-    return unwritten
+    var unsavedOutcome = unlocked(fallback)
+    for change in changes { unsavedOutcome.progress.apply(change) }
+    return unsavedOutcome
   }
 
-  /// Forgets a lesson, or everything; the file of before is kept aside.
-  package func reset(lesson: String? = nil) -> (outcome: Outcome, aside: String?) {
+  /// Erases the progress in one lesson, or in all of them if `lesson` is nil, after backing up the file.
+  ///
+  /// - Returns: The outcome, and the path of the backup if one was made.
+  package func reset(lesson: String? = nil) -> (outcome: Outcome, backupPath: String?) {
     let result: (Outcome, String?)? = locked {
       guard exists else { return (Outcome(progress: Lessons.Progress(), isWritten: true), nil) }
       var outcome = Outcome(progress: Lessons.Progress())
@@ -69,12 +76,12 @@ package struct ProgressFile: Sendable {
         guard exists else { return (outcome, nil) }
         outcome.progress.forget(lesson)
       }
-      guard let aside = keepAside(copying: true) else {
+      guard let backupPath = keepAside(copying: true) else {
         outcome.problem = "Nothing was reset: couldn't back up \(shownPath(path))."
         return (outcome, nil)
       }
       write(&outcome)
-      return (outcome, aside)
+      return (outcome, backupPath)
     }
     return result ?? (unlocked(Lessons.Progress()), nil)
   }
@@ -83,8 +90,10 @@ package struct ProgressFile: Sendable {
 
   package var exists: Bool { FileManager.default.fileExists(atPath: path) }
 
-  /// The progress that a file holds, of this program or from elsewhere.
-  /// - Throws: `TextFileError`, or `StoreError` with the place of what is wrong.
+  /// Parses the progress file at any path, such as one being imported.
+  ///
+  /// - Throws: `TextFileError` if the file can't be read, or `StoreError` with the location of a syntax
+  ///   error.
   package static func progress(in path: String) throws -> Lessons.Progress {
     let text = try TextFile(reading: path).text
     do {
@@ -92,30 +101,33 @@ package struct ProgressFile: Sendable {
     } catch { throw StoreError(message: located(path, error)) }
   }
 
-  private func current(orElse other: Lessons.Progress) -> Outcome {
+  /// Reads the file while the lock is held. If it's unreadable, moves it to a backup and returns `fallback`.
+  private func current(orElse fallback: Lessons.Progress) -> Outcome {
     guard exists else { return Outcome(progress: Lessons.Progress()) }
     do {
       return Outcome(progress: try peek())
     } catch {
-      let aside = keepAside(copying: false)
-      let end = aside.map { "it was saved as \(shownPath($0))" } ?? "it won't be overwritten"
-      return Outcome(progress: other, problem: "The progress file could not be read (\(error)); \(end).")
+      let backupPath = keepAside(copying: false)
+      let resolution = backupPath.map { "it was saved as \(shownPath($0))" } ?? "it won't be overwritten"
+      return Outcome(
+        progress: fallback, problem: "The progress file could not be read (\(error)); \(resolution).")
     }
   }
 
-  /// The first name that is free, `progress.kept-1` and so on; nil where the file cannot be put there.
+  /// Moves or copies the file to the first unused name of the form `progress.kept-1`. Returns that path, or
+  /// nil on failure.
   private func keepAside(copying: Bool) -> String? {
     let manager = FileManager.default
     let names = (1...9999).lazy.map { "\(path).kept-\($0)" }
-    guard let aside = names.first(where: { !manager.fileExists(atPath: $0) }) else { return nil }
+    guard let backupPath = names.first(where: { !manager.fileExists(atPath: $0) }) else { return nil }
     do {
       if copying {
-        try manager.copyItem(atPath: path, toPath: aside)
+        try manager.copyItem(atPath: path, toPath: backupPath)
       } else {
-        try manager.moveItem(atPath: path, toPath: aside)
+        try manager.moveItem(atPath: path, toPath: backupPath)
       }
     } catch { return nil }
-    return aside
+    return backupPath
   }
 
   // MARK: Writing
@@ -128,33 +140,36 @@ package struct ProgressFile: Sendable {
     } catch { outcome.problem = "Progress could not be saved: \(shownPath(target.string)): \(error)." }
   }
 
-  // MARK: The lock
+  // MARK: Locking
 
-  /// How long another program is waited for, in thousandths of a second: it holds the lock for a few.
+  /// How long to wait for the lock. Other processes normally hold it for a few milliseconds.
   private static let patience = 1000
 
-  /// Does something while no other program does; nil where another one does not let go, as one that was
-  /// stopped. Where there is no locking it is done all the same: the file is replaced as a whole.
-  private func locked<Value>(_ act: () -> Value) -> Value? {
+  /// Runs `body` while holding the lock. Returns nil on timeout, such as when the holder has been suspended.
+  ///
+  /// If locking isn't available, `body` runs anyway, since the atomic replace still prevents corruption.
+  private func locked<Value>(_ body: () -> Value) -> Value? {
     let lockFile = try? FileDescriptor.open(
       path + ".lock", .readWrite, options: [.create, .closeOnExec, .noFollow], permissions: .ownerReadWrite)
-    guard let lockFile else { return act() }
+    guard let lockFile else { return body() }
     defer { try? lockFile.close() }
     for _ in 0..<ProgressFile.patience {
       do {
         try lockFile.lock()
-        return act()
+        return body()
       } catch .wouldBlock, .interrupted {
         sleepThread(for: .milliseconds(1))
       } catch {
-        return act()
+        return body()
       }
     }
     return nil
   }
-  private func unlocked(_ known: Lessons.Progress) -> Outcome {
+
+  /// Returns the outcome of a lock timeout, with the file's contents if readable and otherwise `fallback`.
+  private func unlocked(_ fallback: Lessons.Progress) -> Outcome {
     Outcome(
-      progress: (try? peek()) ?? known,
+      progress: (try? peek()) ?? fallback,
       problem: "Another netsplit has locked the progress file, so progress can't be saved yet.")
   }
 }

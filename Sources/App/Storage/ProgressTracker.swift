@@ -28,39 +28,39 @@ struct ProgressTracker {
     recordedHintCount = run?.hintsAsked ?? 0
   }
 
-  /// Saves the learner's place in a lesson, and any answers, goals and hints since the last call.
+  /// Saves the learner's position in a lesson, and any answers, goals and hints since the last call.
   mutating func record(_ run: LessonRun, in shelf: LessonShelf) -> String? {
     let id = run.lesson.header.id
-    let testedOut = lessonsTestedOut(by: run, in: shelf)
-    var changes = testedOut.map(Progress.Change.test)
-    if let place = changeOfPlace(in: run) { changes.append(place) }
+    let testedOutIDs = lessonsTestedOut(by: run, in: shelf)
+    var changes = testedOutIDs.map(Progress.Change.test)
+    if let change = changeOfPlace(in: run) { changes.append(change) }
     for answer in run.answers where !recordedAnswers.contains(answer) {
       let kind: Progress.Occasion.Kind = run.lesson.check(answer.question) == nil ? .predict : .check
-      let saved = Progress.Answer(
+      let entry = Progress.Answer(
         lesson: id, question: answer.question, option: answer.option, sure: answer.sure,
         isRight: answer.isRight, occasion: occasion(kind, in: id))
-      changes.append(.answer(saved))
+      changes.append(.answer(entry))
     }
     if !run.isTestOut, !run.isFinished {
-      let known = progress.goals(in: id)
-      let completed = run.reachedGoals + run.finishedReplays
-      changes += completed.filter { !known.contains($0) }.map { .goal($0, lesson: id) }
+      let recordedGoals = progress.goals(in: id)
+      let completedGoals = run.reachedGoals + run.finishedReplays
+      changes += completedGoals.filter { !recordedGoals.contains($0) }.map { .goal($0, lesson: id) }
     }
     changes += Array(repeating: .hint(id), count: max(0, run.hintsAsked - recordedHintCount))
     startTracking(run)
 
     if let problem = apply(changes) { return problem }
-    guard !testedOut.isEmpty else { return nil }
-    let count = testedOut.count == 1 ? "1 more lesson counts" : "\(testedOut.count) more lessons count"
+    guard !testedOutIDs.isEmpty else { return nil }
+    let count = testedOutIDs.count == 1 ? "1 more lesson counts" : "\(testedOutIDs.count) more lessons count"
     return "You tested out of this chapter, so \(count) as done."
   }
 
   /// Saves an answer that was given in a review.
   mutating func record(reviewed answer: Progress.Answer) -> String? {
-    let saved = Progress.Answer(
+    let entry = Progress.Answer(
       lesson: answer.lesson, question: answer.question, option: answer.option, sure: answer.sure,
       isRight: answer.isRight, occasion: occasion(.review, in: answer.lesson))
-    return apply([.answer(saved)])
+    return apply([.answer(entry)])
   }
 
   /// Applies changes and saves them, merged with whatever other processes have written.
@@ -100,19 +100,19 @@ struct ProgressTracker {
     return outcome.problem
   }
 
-  /// Returns the change that saves the learner's place; nil if it's the same. A test-out never moves it.
+  /// Returns the change that saves the learner's position; nil if it's unchanged or this is a test-out.
   private func changeOfPlace(in run: LessonRun) -> Progress.Change? {
     guard !run.isTestOut else { return nil }
     let id = run.lesson.header.id
     let retryStep = run.isFinished ? run.lesson.scorecard?.step : nil
     let change: Progress.Change =
       run.isPassed ? .finish(id) : .reach(step: retryStep ?? run.step.id, lesson: id)
-    var changed = progress
-    changed.apply(change)
-    return changed == progress ? nil : change
+    var updatedProgress = progress
+    updatedProgress.apply(change)
+    return updatedProgress == progress ? nil : change
   }
 
-  /// Returns the ids of the unfinished lessons in the chapter, if the run has just passed its test-out.
+  /// Returns the IDs of the unfinished lessons in the chapter, if the run has just passed its test-out.
   private func lessonsTestedOut(by run: LessonRun, in shelf: LessonShelf) -> [String] {
     guard run.isTestOut, run.hasReachedStretch else { return [] }
     let chapter = shelf.chapter(of: run.lesson.header.id).map(\.id)

@@ -16,15 +16,15 @@ struct Recorder {
 
   private enum State {
     case stopped
-    /// Lines are held back until something happens in the run that's worth a file.
+    /// Lines are buffered until something worth saving happens in the run.
     case buffering(name: String, lines: [String])
     case writing(RecordingFile)
   }
 
-  /// How often a playing run records how far it has come.
+  /// How often a playing run records the time that it has reached.
   private static let checkpointInterval = Duration.seconds(1)
 
-  /// Why a run of this session wasn't saved completely; nil if all were.
+  /// Why a run wasn't saved completely; nil if every run so far was.
   private(set) var failure: String?
   private let files: PersonalFiles
   private let storageProblem: String?
@@ -39,7 +39,7 @@ struct Recorder {
 
   var isEnabled: Bool { storageProblem == nil }
 
-  /// Starts recording a run. The previous recording has to be closed.
+  /// Starts recording a run. The previous recording must already be closed.
   mutating func start(_ destination: Destination, for play: inout Play) {
     guard isEnabled else { return }
     do throws(StoreError) {
@@ -49,11 +49,12 @@ struct Recorder {
         if let file = try RecordingFile(continuing: text) {
           state = .writing(file)
         } else {
-          state = .writing(try files.next(after: text.path, text.isCut ? text.lines.dropLast() : text.lines))
+          let completeLines = text.isCut ? Array(text.lines.dropLast()) : text.lines
+          state = .writing(try files.next(after: text.path, completeLines))
           play.status = "This run is open in another netsplit, so you're working on a copy."
         }
       case .copy(let path):
-        // The whole recording already covers the lines that are waiting.
+        // The whole recording already includes the pending lines.
         _ = play.takeLines()
         state = .writing(try files.next(after: path, play.wholeRecording()))
       }
@@ -66,10 +67,11 @@ struct Recorder {
     do throws(StoreError) {
       switch state {
       case .stopped: break
-      case .buffering(let name, let buffered) where play.hasBegun:
+      case .buffering(let name, let bufferedLines) where play.hasBegun:
         let file = try files.newRecording(of: name)
-        try write(buffered + lines, to: file)
-      case .buffering(let name, let buffered): state = .buffering(name: name, lines: buffered + lines)
+        try write(bufferedLines + lines, to: file)
+      case .buffering(let name, let bufferedLines):
+        state = .buffering(name: name, lines: bufferedLines + lines)
       case .writing where lines.isEmpty: break
       case .writing(let file) where file.isFull:
         state = .writing(try files.next(after: file.path, play.wholeRecording()))
@@ -79,7 +81,7 @@ struct Recorder {
     } catch { fail(with: error, in: &play) }
   }
 
-  /// Has a playing run note how far it has come, once a second and whenever it stops.
+  /// Records the time that playback has reached, once a second and whenever it stops.
   mutating func notePlayback(of play: inout Play, for elapsed: Duration) {
     timeSinceCheckpoint += elapsed
     guard timeSinceCheckpoint >= Self.checkpointInterval || !play.isMoving else { return }

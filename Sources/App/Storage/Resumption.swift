@@ -6,11 +6,12 @@ import Sessions
 /// The file is only appended to if nothing has changed. Otherwise play continues in a new recording, so the
 /// original keeps the version and digest that it was made with.
 struct Resumption: Sendable {
+  /// Where the resumed run is recorded from now on.
   enum Continuation: Sendable {
     case sameFile
     /// The recorded run continues in a new file.
     case copy
-    /// The recorded run no longer fits the lesson with this id, so the step has started over.
+    /// The recorded run no longer fits the lesson with this ID, so the step has started over.
     case restart(lesson: String)
   }
 
@@ -25,22 +26,22 @@ struct Resumption: Sendable {
     guard let run = recording.runs.last else {
       throw StoreError(message: "\(shownPath(text.path)) doesn't contain a run yet.")
     }
-    guard let place = recording.lesson, let source = try? shelf.lesson(place.lesson) else {
+    guard let position = recording.lesson, let source = try? shelf.lesson(position.lesson) else {
       self.init(freePlayOf: run, in: recording)
       return
     }
     var lesson = LessonRun(source)
     lesson.restore(progress)
-    let edit = LessonEdit(since: place, in: lesson.lesson)
+    let edit = LessonEdit(since: position, in: lesson.lesson)
     if let edit, !edit.keepsRun {
       // Old settings would override an edited scenario.
-      self.init(restarting: lesson, at: place, settingsOf: edit == .scenario ? nil : run, edit.sentence)
+      self.init(restarting: lesson, at: position, settingsOf: edit == .scenario ? nil : run, edit.sentence)
       return
     }
     let session = Session(resuming: run, bookmarks: recording.bookmarks)
     let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
     if let mismatch, mismatch.isInSync != true {
-      self.init(restarting: lesson, at: place, settingsOf: run, mismatch.sentence)
+      self.init(restarting: lesson, at: position, settingsOf: run, mismatch.sentence)
       return
     }
     let changes = [mismatch?.sentence, edit.map { "\($0.sentence), but your run still fits" }]
@@ -63,25 +64,26 @@ struct Resumption: Sendable {
     continuation = .copy
   }
 
-  /// - Parameter earlier: The run whose settings carry over, if the lesson builds on the learner's settings.
-  private init(restarting lesson: LessonRun, at place: LessonStep, settingsOf earlier: Run?, _ reason: String)
-  {
-    play = Play(lesson, LessonRun.session(for: lesson.lesson), step: place.step)
-    let hasStep = lesson.lesson.step(place.step) != nil
-    if let earlier, hasStep, lesson.lesson.keepsSettings,
-      earlier.scenario.system == play.session.scenario.system
+  /// - Parameter earlierRun: The run whose settings carry over, if the lesson keeps the learner's settings.
+  private init(
+    restarting lesson: LessonRun, at position: LessonStep, settingsOf earlierRun: Run?, _ reason: String
+  ) {
+    play = Play(lesson, LessonRun.session(for: lesson.lesson), step: position.step)
+    let hasStep = lesson.lesson.step(position.step) != nil
+    if let earlierRun, hasStep, lesson.lesson.keepsSettings,
+      earlierRun.scenario.system == play.session.scenario.system
     {
-      play.restartStep(from: lesson.lesson.scenario(withSettingsOf: earlier))
+      play.restartStep(from: lesson.lesson.scenario(withSettingsOf: earlierRun))
     }
     play.announce("\(reason). The \(hasStep ? "step" : "lesson") starts over.")
-    continuation = .restart(lesson: place.lesson)
+    continuation = .restart(lesson: position.lesson)
   }
 }
 
 extension Play {
-  fileprivate mutating func announce(_ sentence: String, hint: String? = nil) {
-    say(sentence, hint: hint)
-    resumeNotice = sentence
+  fileprivate mutating func announce(_ message: String, hint: String? = nil) {
+    say(message, hint: hint)
+    resumeNotice = message
   }
 
   fileprivate mutating func restartStep(from scenario: Scenario) {
