@@ -34,7 +34,7 @@ import Wording
   /// Returns the scale that maps events to cells in the diagram on the screen.
   static func scale(_ play: Play) throws -> TimeScale {
     let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
-    return pane.scale(in: pane.places(in: try #require(play.layout[.spaceTime])).room)
+    return pane.scale(in: pane.places(in: try #require(play.layout[.spaceTime])).diagram)
   }
 
   static func rows(_ play: Play, _ theme: Theme = Theme()) throws -> [String] {
@@ -113,7 +113,7 @@ import Wording
     let vectors = (0..<pane.world.traceCount).map { stamps.stamp(pane.world.traceEvent($0)) }
     let selectedEvent = try #require(pane.chosen)
     let selectedVector = try #require(vectors[selectedEvent.index])
-    let scale = pane.scale(in: pane.places(in: rect).room)
+    let scale = pane.scale(in: pane.places(in: rect).diagram)
     #expect(!scale.shows(selectedEvent.time), "this test needs the selected event to be offscreen")
     var canvas = Canvas(Size(rect.maxX, rect.maxY))
     pane.draw(on: &canvas, in: rect)
@@ -183,7 +183,7 @@ import Wording
       try SpaceTimeTests.press("left left", &play)
       let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
       let event = try #require(pane.chosen)
-      let area = pane.places(in: rect).room
+      let area = pane.places(in: rect).diagram
       let scale = pane.scale(in: area)
       #expect(scale.step == 2, "this test needs closely spaced lines")
       var canvas = Canvas(Size(80, 8))

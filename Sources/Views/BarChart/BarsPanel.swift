@@ -30,9 +30,9 @@ struct BarsPanel: Panel {
     let name = words.first.map(String.init) ?? "nodes"
     guard let table = schema.tables.first(where: { $0.name == name }) else { return nil }
     // Prefer the system's own fields to the clocks that every node has.
-    let numbers = Self.numbers(of: table)
-    let own = numbers.first(where: schema.nodeFields.contains)
-    let field = numbers.first { words.count > 1 && $0.name == words[1] } ?? own ?? numbers.first
+    let fields = Self.numbers(of: table)
+    let systemField = fields.first(where: schema.nodeFields.contains)
+    let field = fields.first { words.count > 1 && $0.name == words[1] } ?? systemField ?? fields.first
     return field.map { (table, $0) }
   }
 
@@ -47,35 +47,37 @@ struct BarsPanel: Panel {
     guard !rect.isEmpty, let (table, field) = quantity(in: context) else { return }
     let theme = frame.theme
     let isFocused = self.isFocused(in: context)
-    let room = rect.inset(by: 1)
-    let place = table.fields.firstIndex(of: field) ?? 0
+    let inside = rect.inset(by: 1)
+    let column = table.fields.firstIndex(of: field) ?? 0
     let rows = context.world.rows(of: table.name) ?? []
-    let bars = rows.map { (RunGrid.cell($0[0]), $0[place].amount ?? 0, RunGrid.cell($0[place])) }
-    let isWhole = rows.count <= room.height
-    let offset = offset.clamped(toLast: rows.count - room.height)
+    let bars = rows.map { row in
+      (name: RunGrid.cell(row[0]), amount: row[column].amount ?? 0, text: RunGrid.cell(row[column]))
+    }
+    let showsAll = rows.count <= inside.height
+    let offset = offset.clamped(toLast: rows.count - inside.height)
     theme.frame(
       "\(table.name): \(field.name)",
-      right: isWhole ? "" : "\(offset + 1) to \(min(offset + room.height, rows.count)) of \(rows.count)",
+      right: showsAll ? "" : "\(offset + 1) to \(min(offset + inside.height, rows.count)) of \(rows.count)",
       note: isFocused ? "left right change column" : "", isFocused: isFocused
     ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-    canvas.clipped(to: room) { canvas in
-      let names = min(room.width / 3, bars.map(\.0.columns).max() ?? 0)
-      let x = room.x + names + 2
-      let most = bars.map(\.1).max() ?? 0
-      let texts = bars.map(\.2.columns).max() ?? 0
-      let longest = max(1, room.maxX - x - texts - 2)
-      let step = rows.count * 2 <= room.height + 1 ? 2 : 1
+    canvas.clipped(to: inside) { canvas in
+      let nameWidth = min(inside.width / 3, bars.map(\.name.columns).max() ?? 0)
+      let x = inside.x + nameWidth + 2
+      let maxAmount = bars.map(\.amount).max() ?? 0
+      let textWidth = bars.map(\.text.columns).max() ?? 0
+      let maxLength = max(1, inside.maxX - x - textWidth - 2)
+      let rowHeight = rows.count * 2 <= inside.height + 1 ? 2 : 1
       for (row, bar) in bars.dropFirst(offset).enumerated() {
-        let y = room.y + row * step
-        let share = most > 0 ? max(0, bar.1) / most : 0
-        let length = share > 0 ? max(1, Int((share * Double(longest)).rounded())) : 0
-        canvas.write(bar.0.fitted(to: names), at: Point(room.x + 1, y))
+        let y = inside.y + row * rowHeight
+        let fraction = maxAmount > 0 ? max(0, bar.amount) / maxAmount : 0
+        let length = fraction > 0 ? max(1, Int((fraction * Double(maxLength)).rounded())) : 0
+        canvas.write(bar.name.fitted(to: nameWidth), at: Point(inside.x + 1, y))
         canvas.write(String(repeating: "█", count: length), at: Point(x, y), style: theme.style(.accent))
-        canvas.write(bar.2, at: Point(x + length + (length > 0 ? 1 : 0), y))
+        canvas.write(bar.text, at: Point(x + length + (length > 0 ? 1 : 0), y))
       }
       if rows.isEmpty {
-        let words = "No rows yet."
-        canvas.write(words.fitted(to: max(0, room.width - 2)), at: Point(room.x + 1, room.y))
+        let message = "No rows yet."
+        canvas.write(message.fitted(to: max(0, inside.width - 2)), at: Point(inside.x + 1, inside.y))
       }
     }
     theme.settle(&canvas, in: rect)
@@ -135,7 +137,7 @@ extension Value {
     switch self {
     case .int(let number): Double(number)
     case .number(let number): number
-    case .percent(let share): Double(share)
+    case .percent(let percent): Double(percent)
     case .time(let time): Double(time.inMicroseconds)
     default: nil
     }

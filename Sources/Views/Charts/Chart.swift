@@ -3,43 +3,52 @@ import Sessions
 import TUI
 import Wording
 
-/// One quantity over time: a value for each column, and what its numbers mean.
+/// A quantity plotted over time, with one value per screen column.
 struct Chart {
+  /// What the values measure. Latencies are in microseconds, and fractions in thousandths.
   enum Unit { case perSecond, latency, share, count }
+
   var title: String
   var unit: Unit
-  /// The title where there is room for six columns only.
+  /// A title of about six characters, for single-row charts.
   var short: String
-  /// Nil where there is nothing to tell.
+  /// One value per column, or nil for a column without data.
   var values: [Int?]
-  /// Where it is counted: how many it is now, which no column tells while it goes on.
+  /// For a gauge, its value right now, which the columns don't show until their interval ends.
   var present: Int?
-  /// Drawn as a line over the first, which is filled; its name and that of the first.
-  var line: (values: [Int?], name: String, filled: String)?
-  /// Whether the system itself keeps it.
+  /// A second series, drawn as a line above the filled one, along with the names of both.
+  var line: (values: [Int?], name: String, fillName: String)?
+  /// Whether the system defines this chart, as opposed to the built-in ones.
   var isOwn = false
-  /// Parts of a whole, which are drawn one upon the other, the first at the bottom; `values` are their sums.
+  /// The series of a stacked chart, from the bottom up. `values` holds their sums.
   var layers: [Layer] = []
-  struct Layer { var name: String, values: [Int?] }
 
-  /// The least of 1, 2, 5, 10, ... that no value exceeds, so that the axis stands still for long; for what a
-  /// system keeps itself, which often has one row, of finer steps.
+  struct Layer {
+    var name: String
+    var values: [Int?]
+  }
+
+  /// The top of the y axis. It's rounded up to 1, 2, 5, 10 and so on, so that the axis rarely changes. A
+  /// system's own charts are often a single row high, so they use finer steps.
   var top: Int {
     if unit == .share { return 1000 }
-    let most = (values + (line?.values ?? [])).compactMap { $0 }.max() ?? 0
-    if isOwn { return Self.ceiling(max(most, 10), by: Self.fine) }
-    return Self.ceiling(max(most, unit == .latency ? 1000 : 5))
+    let maximum = (values + (line?.values ?? [])).compactMap { $0 }.max() ?? 0
+    if isOwn { return Self.ceiling(max(maximum, 10), by: Self.fine) }
+    return Self.ceiling(max(maximum, unit == .latency ? 1000 : 5))
   }
-  static func ceiling(_ value: Int, by digits: [Int] = [1, 2, 5]) -> Int {
-    var ten = 1
-    while ten < Int.max / 1000 {
-      for digit in digits where ten * digit >= value { return ten * digit }
-      ten *= 10
+
+  /// Returns the smallest number that's at least `value` and is one of `multipliers` times a power of ten.
+  static func ceiling(_ value: Int, by multipliers: [Int] = [1, 2, 5]) -> Int {
+    var power = 1
+    while power < Int.max / 1000 {
+      for multiplier in multipliers where power * multiplier >= value { return power * multiplier }
+      power *= 10
     }
     return value
   }
-  /// Steps for what has few rows.
+
   private static let fine = [10, 12, 15, 20, 25, 30, 40, 50, 60, 80]
+
   func text(_ value: Int?) -> String {
     guard let value else { return "-" }
     return switch unit {
@@ -49,15 +58,16 @@ struct Chart {
     case .count: "\(value)"
     }
   }
-  /// The values of one column in words.
+
+  /// Formats the values in one column.
   func text(at column: Int) -> String {
     let first = text(values.indices.contains(column) ? values[column] : nil)
     guard let line else { return first }
     let second = text(line.values.indices.contains(column) ? line.values[column] : nil)
-    return "\(line.filled) \(first) \(line.name) \(second)"
+    return "\(line.fillName) \(first) \(line.name) \(second)"
   }
 
-  /// What is drawn in a row of a column that is `rows` high, counted from the bottom.
+  /// Returns the character for one row of a bar that's up to `rows` high. Row 0 is at the bottom.
   static func sign(_ value: Int?, of top: Int, row: Int, rows: Int, _ glyphs: GlyphLevel)
     -> Unicode.Scalar
   {
@@ -74,27 +84,31 @@ struct Chart {
   }
 }
 
-/// The buckets of a run as columns of a chart that is so many columns wide.
+/// A run's time buckets, merged so that each one is a column of a chart.
 package struct ChartColumns {
   let buckets: [RunSeries.Bucket]
-  /// How much time a column is, in microseconds.
+  /// The duration of one column, in microseconds.
   package let width: Int64
 
+  /// Merges buckets until there are at most `maxColumns`, and each lasts at least 100 ms.
   package init(_ series: RunSeries, room: Int) {
     var factor = 1
-    for choice in [2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 24, 30, 40, 50, 60, 80, 100, 150, 200, 300, 500, 1000] {
-      factor = choice
-      let columns = (series.buckets.count + choice - 1) / choice
-      if columns <= max(1, room), series.width * Int64(choice) >= 100_000 { break }
+    let factors = [2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 24, 30, 40, 50, 60, 80, 100, 150, 200, 300, 500, 1000]
+    for candidate in factors {
+      factor = candidate
+      let columns = (series.buckets.count + candidate - 1) / candidate
+      if columns <= max(1, room), series.width * Int64(candidate) >= 100_000 { break }
     }
     buckets = series.merged(by: factor)
     width = series.width * Int64(factor)
   }
-  /// The last column that has all its time behind it, or the first.
+
+  /// The last column whose interval has ended, or 0 if there is none.
   var lastWhole: Int { max(0, buckets.count - 2) }
+
   func column(of time: Instant) -> Int { Int(time.microseconds / width) }
 
-  /// What can be told of a system: without clients, only what its nodes and the network do.
+  /// Returns the built-in charts. Without clients, there's only the one for messages in flight.
   func charts(hasClients: Bool) -> [Chart] {
     var charts: [Chart] = []
     if hasClients {
@@ -115,8 +129,10 @@ package struct ChartColumns {
       Chart(title: "Messages in flight", unit: .count, short: "flying", values: buckets.map(\.inFlight)))
     return charts
   }
+
   func load(of node: NodeID) -> Chart {
     Chart(title: "Load", unit: .perSecond, short: "load", values: buckets.map { rate($0.events[node.index]) })
   }
+
   private func rate(_ count: Int) -> Int? { Int(Int64(count) * 1_000_000 / width) }
 }

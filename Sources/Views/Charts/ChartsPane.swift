@@ -3,20 +3,22 @@ import Sessions
 import TUI
 import Wording
 
-/// How the run went over time: a chart for each quantity, and a row for the load of each node.
+/// Draws a chart over time for each quantity, and one for each node's load.
 package struct ChartsPane: Pane {
   var series: RunSeries
   var roster: Roster
-  /// The system's own quantities, which come first.
+  /// The series that the system defines. They're drawn first.
   var own: [OwnSeries] = []
   var hasClients: Bool
+  /// Whether any client has sent a request yet.
   var hasAsked: Bool
-  /// How many messages are under way and how many operations wait, now.
+  /// The number of messages in flight right now.
   package var flying = 0
+  /// The number of operations pending right now.
   package var waiting = 0
   var now: Instant
   var marks: [TimelinePane.Mark]
-  /// The instant whose values are shown; nil for the last whole column.
+  /// The instant whose values are shown, or nil for the last complete column.
   var cursor: Instant?
   var theme: Theme
   var isFocused: Bool
@@ -37,29 +39,35 @@ package struct ChartsPane: Pane {
     self.isFocused = isFocused
   }
 
-  /// The rows in which a chart can be read.
+  /// The number of rows that a chart needs to be legible.
   private static let readable = 5
-  /// What stands left of a plot (the upright axis with its labels), and what is kept free for a number to its
-  /// right.
+
+  /// Returns the width of the y axis and its labels, to the left of a plot.
   private static func labelWidth(of width: Int) -> Int { width >= 40 ? 12 : 7 }
+
+  /// The width reserved for the value to the right of a plot.
   private static let numberWidth = 7
+
   private static func plot(in rect: Rect) -> Rect {
     let label = labelWidth(of: rect.width)
     return Rect(
       x: rect.x + label, y: rect.y, width: max(0, rect.width - label - numberWidth), height: rect.height)
   }
 
-  /// How many columns of time a rectangle of the pane has room for.
+  /// Returns the number of time columns that fit in a pane of this size.
   package static func timeColumns(in rect: Rect) -> Int { max(1, plot(in: areas(inside(rect))[0]).width) }
+
   private static func inside(_ rect: Rect) -> Rect {
     Rect(x: rect.x + 2, y: rect.y + 1, width: max(0, rect.width - 4), height: max(0, rect.height - 2))
   }
-  private static func areas(_ room: Rect) -> [Rect] {
-    guard room.width >= 90 else { return [room] }
-    let width = (room.width - 3) / 2
+
+  /// Splits a wide pane into two side-by-side areas.
+  private static func areas(_ content: Rect) -> [Rect] {
+    guard content.width >= 90 else { return [content] }
+    let width = (content.width - 3) / 2
     return [
-      Rect(x: room.x, y: room.y, width: width, height: room.height),
-      Rect(x: room.maxX - width, y: room.y, width: width, height: room.height),
+      Rect(x: content.x, y: content.y, width: width, height: content.height),
+      Rect(x: content.maxX - width, y: content.y, width: width, height: content.height),
     ]
   }
 
@@ -73,48 +81,52 @@ package struct ChartsPane: Pane {
         title, right: rect.width >= 40 ? unit : "", note: note(columns),
         isFocused: isFocused)
       let inside = frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      let room = Rect(
+      let content = Rect(
         x: inside.x + 1, y: inside.y, width: max(0, inside.width - 2), height: inside.height)
-      canvas.clipped(to: room) { canvas in
-        if !room.isEmpty {
-          drawAll(columns, on: &canvas, in: room)
+      canvas.clipped(to: content) { canvas in
+        if !content.isEmpty {
+          drawAll(columns, on: &canvas, in: content)
         }
       }
       theme.settle(&canvas, in: rect)
     }
   }
 
-  /// Of what time the numbers are.
+  /// Describes the interval that the displayed values cover.
   private func note(_ columns: ChartColumns) -> String {
     let column = Int64(shownColumn(columns))
     let width = columns.width
-    let ends = [column, column + 1].map { clock(Instant(microseconds: $0 * width)) }
-    return (cursor == nil ? "counts are live, others for " : "values for ") + "\(ends[0]) to \(ends[1]) s"
+    let bounds = [column, column + 1].map { clock(Instant(microseconds: $0 * width)) }
+    return (cursor == nil ? "counts are live, others for " : "values for ") + "\(bounds[0]) to \(bounds[1]) s"
   }
 
-  private func drawAll(_ columns: ChartColumns, on canvas: inout Canvas, in room: Rect) {
-    var room = room
+  private func drawAll(_ columns: ChartColumns, on canvas: inout Canvas, in content: Rect) {
+    var content = content
     if hasClients, !hasAsked {
-      let words = "No requests yet. Press i to send one."
-      canvas.write(words.fitted(to: room.width), at: Point(room.x, room.y), style: theme.style(.muted))
-      room = room.split(top: 1).1
+      let message = "No requests yet. Press i to send one."
+      canvas.write(
+        message.fitted(to: content.width), at: Point(content.x, content.y), style: theme.style(.muted))
+      content = content.split(top: 1).1
     }
-    let first = columns.charts(of: own)
+    let systemCharts = columns.charts(of: own)
     var charts = columns.charts(hasClients: hasAsked)
     for index in charts.indices where cursor == nil { charts[index].present = present(charts[index].short) }
-    let areas = Self.areas(room)
+    let areas = Self.areas(content)
     if areas.count == 1 {
-      let (whole, axis) = room.split(bottom: room.height >= 6 ? 1 : 0)
-      // What the system itself tells has room before what can be told of any.
-      let isTight = !first.isEmpty && whole.height < first.count * Self.readable + charts.count
+      let (chartArea, axis) = content.split(bottom: content.height >= 6 ? 1 : 0)
+      // The system's own charts take priority over the built-in ones.
+      let isTight =
+        !systemCharts.isEmpty && chartArea.height < systemCharts.count * Self.readable + charts.count
       if isTight { charts = [] }
-      let rest = max(0, whole.height - first.count * Self.readable)
-      let wanted = max(roster.nodes.count + 1, whole.height / 4)
-      let load = isTight ? 0 : min(wanted, max(0, rest - charts.count))
-      let others = first.isEmpty ? whole.height - load : min(charts.count * 2, max(0, rest - load))
-      let (top, lower) = whole.split(bottom: others + load)
-      let (above, below) = lower.split(bottom: load)
-      draw(first, columns, on: &canvas, in: top)
+      let remaining = max(0, chartArea.height - systemCharts.count * Self.readable)
+      let preferredLoadHeight = max(roster.nodes.count + 1, chartArea.height / 4)
+      let loadHeight = isTight ? 0 : min(preferredLoadHeight, max(0, remaining - charts.count))
+      let builtInHeight =
+        systemCharts.isEmpty
+        ? chartArea.height - loadHeight : min(charts.count * 2, max(0, remaining - loadHeight))
+      let (top, lower) = chartArea.split(bottom: builtInHeight + loadHeight)
+      let (above, below) = lower.split(bottom: loadHeight)
+      draw(systemCharts, columns, on: &canvas, in: top)
       draw(charts, columns, on: &canvas, in: above)
       drawLoad(columns, on: &canvas, in: below)
       drawAxis(columns, on: &canvas, in: axis)
@@ -122,107 +134,126 @@ package struct ChartsPane: Pane {
     }
     let left = areas[0]
     let right = areas[1]
-    let half = first.isEmpty ? (charts.count + 1) / 2 : 0
-    for (area, part) in [(left, first + charts.prefix(half)), (right, Array(charts.dropFirst(half)))] {
-      var (upper, axis) = area.split(bottom: area.height >= 4 ? 1 : 0)
+    let leftCount = systemCharts.isEmpty ? (charts.count + 1) / 2 : 0
+    for (area, group) in [
+      (left, systemCharts + charts.prefix(leftCount)), (right, Array(charts.dropFirst(leftCount))),
+    ] {
+      let (body, axis) = area.split(bottom: area.height >= 4 ? 1 : 0)
+      var upper = body
       if area == right {
-        let share = upper.height / (part.count + 1)
-        let most = part.isEmpty ? upper.height : max(share, upper.height - part.count * 2)
+        let evenHeight = upper.height / (group.count + 1)
+        let maxLoadHeight = group.isEmpty ? upper.height : max(evenHeight, upper.height - group.count * 2)
         let (above, below) = upper.split(
-          bottom: part.isEmpty ? most : min(max(roster.nodes.count + 1, share), most))
+          bottom: group.isEmpty ? maxLoadHeight : min(max(roster.nodes.count + 1, evenHeight), maxLoadHeight))
         drawLoad(columns, on: &canvas, in: below)
         upper = above
       }
-      draw(part, columns, on: &canvas, in: upper)
+      draw(group, columns, on: &canvas, in: upper)
       drawAxis(columns, on: &canvas, in: axis)
-      axis = Rect(Size(0, 0))
+
     }
   }
 
   private func shownColumn(_ columns: ChartColumns) -> Int {
     cursor.map { max(0, min(columns.buckets.count - 1, columns.column(of: $0))) } ?? columns.lastWhole
   }
-  /// What is counted as it is now, by the short name of its chart.
-  private func present(_ name: String) -> Int? { name == "flying" ? flying : name == "waits" ? waiting : nil }
 
-  /// The column whose values stand in words.
+  /// Returns the current value of a gauge, given its chart's short title.
+  private func present(_ name: String) -> Int? {
+    switch name {
+    case "flying": flying
+    case "waits": waiting
+    default: nil
+    }
+  }
+
+  /// Returns the column whose values are printed next to a chart.
   private func told(_ chart: Chart, _ columns: ChartColumns) -> Int {
     let column = shownColumn(columns)
     return cursor == nil ? chart.told(column) : column
   }
 
-  /// How high each is: equal where all can be read or none is a stack; else stacks take what rows of the
-  /// others leave.
+  /// Returns each chart's height. Space is split evenly, unless it's short and only some charts are stacked.
+  /// In that case the stacked ones get priority.
   private func heights(_ charts: [Chart], in height: Int) -> [Int] {
-    let stacks = charts.count { !$0.layers.isEmpty }
-    let others = charts.count - stacks
-    if stacks == 0 || others == 0 || height >= charts.count * Self.readable {
-      let each = height / charts.count
+    let stackedCount = charts.count { !$0.layers.isEmpty }
+    let plainCount = charts.count - stackedCount
+    if stackedCount == 0 || plainCount == 0 || height >= charts.count * Self.readable {
+      let evenHeight = height / charts.count
       let spare = height % charts.count
-      return charts.indices.map { max(1, each + ($0 < spare && each > 0 ? 1 : 0)) }
+      return charts.indices.map { max(1, evenHeight + ($0 < spare && evenHeight > 0 ? 1 : 0)) }
     }
-    let row = max(1, (height - stacks * Self.readable) / others)
-    let stack = max(1, (height - row * others) / stacks)
-    return charts.map { $0.layers.isEmpty ? row : stack }
+    let plainHeight = max(1, (height - stackedCount * Self.readable) / plainCount)
+    let stackedHeight = max(1, (height - plainHeight * plainCount) / stackedCount)
+    return charts.map { $0.layers.isEmpty ? plainHeight : stackedHeight }
   }
 
-  /// One below the other; a row each where there is no room for more.
+  /// Draws charts from top to bottom, shrinking each to a single row if necessary.
   private func draw(_ charts: [Chart], _ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
     guard !charts.isEmpty, !rect.isEmpty else { return }
     var y = rect.y
     for (chart, height) in zip(charts, heights(charts, in: rect.height)) {
-      let part = Rect(x: rect.x, y: y, width: rect.width, height: height).intersection(rect)
+      let area = Rect(x: rect.x, y: y, width: rect.width, height: height).intersection(rect)
       y += height
-      if part.isEmpty { continue }
+      if area.isEmpty { continue }
       if height < 2 {
-        let row = Rect(x: part.x, y: part.y, width: part.width, height: 1)
+        let row = Rect(x: area.x, y: area.y, width: area.width, height: 1)
         drawRow(chart, chart.short, top: chart.top, columns, on: &canvas, in: row)
       } else {
-        drawPlot(chart, columns, on: &canvas, in: part)
+        drawPlot(chart, columns, on: &canvas, in: area)
       }
     }
   }
 
   private func drawPlot(_ chart: Chart, _ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
-    if !chart.layers.isEmpty { return drawStack(chart, columns, on: &canvas, in: rect) }
+    guard chart.layers.isEmpty else {
+      drawStack(chart, columns, on: &canvas, in: rect)
+      return
+    }
     let value = words(chart, columns)
     var title = chart.title
     if let line = chart.line {
-      let legend = "\(title)  \(theme.glyphs == .braille ? "⣿" : theme.glyphs == .plain ? "█" : "#")"
-      title = "\(legend) \(line.filled)  ─ \(line.name)"
+      let swatch =
+        switch theme.glyphs {
+        case .braille: "⣿"
+        case .plain: "█"
+        case .ascii: "#"
+        }
+      title += "  \(swatch) \(line.fillName)  ─ \(line.name)"
     }
-    let room = max(0, rect.width - value.columns - 2)
-    canvas.write(title.fitted(to: room), at: Point(rect.x, rect.y), style: theme.style(.muted))
+    let titleWidth = max(0, rect.width - value.columns - 2)
+    canvas.write(title.fitted(to: titleWidth), at: Point(rect.x, rect.y), style: theme.style(.muted))
     canvas.write(
       value, at: Point(rect.maxX - value.columns, rect.y), style: Style(attributes: .bold))
     drawColumns(chart, top: chart.top, columns, on: &canvas, in: drawScale(chart, on: &canvas, in: rect))
   }
 
-  /// The number that a chart shows in words.
+  /// Returns the value that's printed next to a chart.
   private func words(_ chart: Chart, _ columns: ChartColumns) -> String {
-    if let present = chart.present { return chart.text(present) }
+    if let value = chart.present { return chart.text(value) }
     return chart.text(at: told(chart, columns))
   }
 
-  /// The upright axis below the title, with its ends; what is left for the plot.
+  /// Draws the y axis below the title, and returns the area that's left for the plot.
   private func drawScale(_ chart: Chart, on canvas: inout Canvas, in rect: Rect) -> Rect {
     let plot = Self.plot(in: rect.split(top: 1).1)
     drawAxis(besides: plot, to: chart.text(chart.top), on: &canvas)
     return plot
   }
-  /// `100/s┤` at the top of a plot, `0┤` at its foot.
+
+  /// Draws a y axis, with a label such as `100/s┤` at the top and `0┤` at the bottom.
   private func drawAxis(besides plot: Rect, to top: String, on canvas: inout Canvas) {
     let muted = theme.style(.muted)
     for y in plot.y..<plot.maxY {
-      let label = y == plot.y ? top : y == plot.maxY - 1 ? "0" : ""
+      let label = if y == plot.y { top } else if y == plot.maxY - 1 { "0" } else { "" }
       canvas[Point(plot.x - 1, y)] = Cell(label.isEmpty ? "│" : "┤", theme.style(.frame))
       canvas.write(label, at: Point(plot.x - 1 - label.columns, y), style: muted)
     }
   }
 
-  // MARK: Stacks
+  // MARK: Stacked charts
 
-  /// `Work, per second  █ goodput 12  ▒ wasted 88`, and the parts one upon the other.
+  /// Draws a stacked chart under a legend such as `Work, per second  █ goodput 12  ▒ wasted 88`.
   private func drawStack(_ chart: Chart, _ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
     let column = told(chart, columns)
     let legend = chart.layers.enumerated().flatMap { index, layer -> [Span] in
@@ -235,29 +266,33 @@ package struct ChartsPane: Pane {
     }
     let length = legend.reduce(0) { $0 + $1.text.columns }
     let title = chart.title + chart.unitWords
-    let choices = [title, chart.title].filter { $0.columns + 2 + length <= rect.width }
-    let head = choices.first.map { [Span($0 + "  ", theme.style(.muted))] } ?? []
-    canvas.write(head + legend, at: Point(rect.x, rect.y), width: rect.width)
+    let titles = [title, chart.title].filter { $0.columns + 2 + length <= rect.width }
+    let heading = titles.first.map { [Span($0 + "  ", theme.style(.muted))] } ?? []
+    canvas.write(heading + legend, at: Point(rect.x, rect.y), width: rect.width)
     let plot = drawScale(chart, on: &canvas, in: rect)
-    let chosen = cursor.map { _ in column }
+    let cursorColumn = cursor.map { _ in column }
     for column in 0..<min(max(0, plot.width), chart.values.count) {
       let rows = chart.rows(at: column, of: plot.height)
       for row in 0..<plot.height {
         let layer = row < rows.count ? rows[row] : nil
         var cell = layer.map { Cell(Chart.sign($0), layerStyle($0)) } ?? Cell(" ")
-        if column == chosen { cell = layer == nil ? Cell("┊", chosenStyle) : Cell(cell.scalar, chosenStyle) }
+        if column == cursorColumn {
+          cell = layer == nil ? Cell("┊", chosenStyle) : Cell(cell.scalar, chosenStyle)
+        }
         canvas[Point(plot.x + column, plot.maxY - 1 - row)] = cell
       }
     }
   }
-  /// The column under the cursor has another colour, and what is above it a line: its height stays as it is.
+
+  /// The style of the cursor's column. The bar keeps its height, and a dotted line fills the space above it.
   private var chosenStyle: Style { theme.style(.accent).adding(.bold) }
+
   private func layerStyle(_ index: Int) -> Style { theme.palette.identity(index) }
 
   private func drawColumns(
     _ chart: Chart, top: Int, _ columns: ChartColumns, on canvas: inout Canvas, in plot: Rect
   ) {
-    let chosen = cursor.map { _ in shownColumn(columns) }
+    let cursorColumn = cursor.map { _ in shownColumn(columns) }
     for column in 0..<min(max(0, plot.width), chart.values.count) {
       for row in 0..<plot.height {
         let point = Point(plot.x + column, plot.maxY - 1 - row)
@@ -269,107 +304,112 @@ package struct ChartsPane: Pane {
         {
           cell = Cell("─", theme.style(.waiting))
         }
-        // None of them was answered, which is not the same as that nobody asked.
+        // Distinguish a column in which every request failed from one with no requests.
         if row == 0, chart.unit == .share, chart.values[column] == 0 { cell = Cell("×", theme.style(.bad)) }
-        if column == chosen { cell = Cell(cell.scalar == " " ? "┊" : cell.scalar, chosenStyle) }
+        if column == cursorColumn { cell = Cell(cell.scalar == " " ? "┊" : cell.scalar, chosenStyle) }
         canvas[point] = cell
       }
     }
   }
 
-  /// `name  12/s┤▁▂▃▄   3/s`: what fills the height, and the number.
+  /// Draws a chart in a single row: `name  12/s┤▁▂▃▄   3/s`.
   private func drawRow(
     _ chart: Chart, _ name: String, top: Int, _ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect
   ) {
-    var first = chart
-    // There is room for one number.
-    first.line = nil
-    let value = words(first, columns)
-    let label = Self.labelWidth(of: rect.width)
-    guard rect.width >= label + Self.numberWidth + 8 else {
-      let room = max(0, rect.width - value.columns - 1)
-      canvas.write("\(name.fitted(to: room)) \(value)".fitted(to: rect.width), at: Point(rect.x, rect.y))
+    var primary = chart
+    // There's only space for one value, so drop the second series.
+    primary.line = nil
+    let value = words(primary, columns)
+    let labelWidth = Self.labelWidth(of: rect.width)
+    guard rect.width >= labelWidth + Self.numberWidth + 8 else {
+      let nameWidth = max(0, rect.width - value.columns - 1)
+      canvas.write("\(name.fitted(to: nameWidth)) \(value)".fitted(to: rect.width), at: Point(rect.x, rect.y))
       return
     }
     let plot = Self.plot(in: rect)
-    let most = label >= 12 ? chart.text(top) : ""
-    drawAxis(besides: plot, to: most, on: &canvas)
+    let topLabel = labelWidth >= 12 ? chart.text(top) : ""
+    drawAxis(besides: plot, to: topLabel, on: &canvas)
     canvas.write(
-      name.fitted(to: label - 2 - most.columns), at: Point(rect.x, rect.y), style: theme.style(.muted))
+      name.fitted(to: labelWidth - 2 - topLabel.columns), at: Point(rect.x, rect.y),
+      style: theme.style(.muted))
     drawColumns(chart, top: top, columns, on: &canvas, in: plot)
     canvas.write(
       value, at: Point(max(plot.maxX + 1, rect.maxX - value.columns), rect.y),
       style: Style(attributes: .bold))
   }
 
-  /// The nodes one below the other on one scale, so that they can be compared.
+  /// Draws each node's load, all on the same scale so that they can be compared.
   private func drawLoad(_ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
     guard rect.height >= 2 else { return }
     let loads = roster.nodes.indices.map { columns.load(of: NodeID($0)) }
     let top = max(1, loads.flatMap(\.values).compactMap { $0 }.max() ?? 1)
     let title = "Load: events per node, full height is \(top)/s"
     canvas.write(title.fitted(to: rect.width), at: Point(rect.x, rect.y), style: theme.style(.muted))
-    var (_, rest) = rect.split(top: 1)
-    let isCut = loads.count > rest.height
-    let shown = isCut ? rest.height - 1 : loads.count
-    if isCut {
-      let words = "and \(loads.count - shown) more nodes" + (isFocused ? ": Z zooms" : "")
-      canvas.write(words.fitted(to: rest.width), at: Point(rest.x, rest.maxY - 1), style: theme.style(.muted))
+    var remaining = rect.split(top: 1).1
+    let isTruncated = loads.count > remaining.height
+    let visibleCount = isTruncated ? remaining.height - 1 : loads.count
+    if isTruncated {
+      let message = "and \(loads.count - visibleCount) more nodes" + (isFocused ? ": Z zooms" : "")
+      canvas.write(
+        message.fitted(to: remaining.width), at: Point(remaining.x, remaining.maxY - 1),
+        style: theme.style(.muted))
     }
-    for (index, chart) in loads.prefix(shown).enumerated() {
-      let rows = isCut ? 1 : rest.height / (shown - index)
-      let (part, below) = rest.split(top: rows)
-      rest = below
-      drawLoad(chart, of: NodeID(index), top: top, columns, on: &canvas, in: part)
+    for (index, chart) in loads.prefix(visibleCount).enumerated() {
+      let rows = isTruncated ? 1 : remaining.height / (visibleCount - index)
+      let (area, below) = remaining.split(top: rows)
+      remaining = below
+      drawLoad(chart, of: NodeID(index), top: top, columns, on: &canvas, in: area)
     }
   }
+
   private func drawLoad(
     _ chart: Chart, of node: NodeID, top: Int, _ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect
   ) {
-    let label = Self.labelWidth(of: rect.width)
+    let labelWidth = Self.labelWidth(of: rect.width)
     let value = words(chart, columns)
-    guard rect.width >= label + Self.numberWidth + 8 else {
-      return drawRow(chart, roster.name(node), top: top, columns, on: &canvas, in: rect)
+    guard rect.width >= labelWidth + Self.numberWidth + 8 else {
+      drawRow(chart, roster.name(node), top: top, columns, on: &canvas, in: rect)
+      return
     }
     let plot = Self.plot(in: rect)
     drawAxis(besides: plot, to: "", on: &canvas)
     canvas.write(
-      roster.name(node).fitted(to: label - 2), at: Point(rect.x, rect.y), style: theme.style(.muted))
+      roster.name(node).fitted(to: labelWidth - 2), at: Point(rect.x, rect.y), style: theme.style(.muted))
     drawColumns(chart, top: top, columns, on: &canvas, in: plot)
     canvas.write(
       value, at: Point(max(plot.maxX + 1, rect.maxX - value.columns), rect.y),
       style: Style(attributes: .bold))
   }
 
-  /// Round times, what was done to the run, the playhead and the cursor.
+  /// Draws the time axis, with labels at round times, the run's markers, the playhead and the cursor.
   private func drawAxis(_ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
     let plot = Self.plot(in: rect)
     let x = plot.x
-    let room = plot.width
+    let width = plot.width
     guard !plot.isEmpty else { return }
-    var signs: [Int: TimelinePane.Sign] = [:]
-    for mark in marks where mark.time <= now && !mark.sign.isOperation {
-      let column = columns.column(of: mark.time)
-      signs[column] = max(signs[column] ?? mark.sign, mark.sign)
+    var symbols: [Int: TimelinePane.Sign] = [:]
+    for marker in marks where marker.time <= now && !marker.sign.isOperation {
+      let column = columns.column(of: marker.time)
+      symbols[column] = max(symbols[column] ?? marker.sign, marker.sign)
     }
     let playhead = columns.column(of: now)
-    let taken = Set(signs.keys).union([playhead]).union(cursor.map { [columns.column(of: $0)] } ?? [])
+    let occupied = Set(symbols.keys).union([playhead]).union(cursor.map { [columns.column(of: $0)] } ?? [])
     let steps: [Int64] = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map { $0 * 1_000_000 }
     let step = steps.first { $0 / columns.width >= 10 } ?? 3_600_000_000
-    for time in stride(from: Int64(0), to: Int64(room) * columns.width, by: Int64.Stride(step)) {
+    for time in stride(from: Int64(0), to: Int64(width) * columns.width, by: Int64.Stride(step)) {
       let label = "\(time / 1_000_000)s"
       let column = Int(time / columns.width)
-      guard column + label.columns <= room,
-        !(column - 1...column + label.columns).contains(where: taken.contains)
+      guard column + label.columns <= width,
+        !(column - 1...column + label.columns).contains(where: occupied.contains)
       else { continue }
       canvas.write(label, at: Point(x + column, rect.y), style: theme.style(.muted))
     }
-    for (column, sign) in signs where column < room {
-      canvas[Point(x + column, rect.y)] = Cell(sign.scalar, sign.style(theme))
+    for (column, symbol) in symbols where column < width {
+      canvas[Point(x + column, rect.y)] = Cell(symbol.scalar, symbol.style(theme))
     }
     let accent = theme.style(.accent).adding(.bold)
-    if playhead < room { canvas[Point(x + playhead, rect.y)] = Cell("▲", accent) }
-    if let cursor, columns.column(of: cursor) < room {
+    if playhead < width { canvas[Point(x + playhead, rect.y)] = Cell("▲", accent) }
+    if let cursor, columns.column(of: cursor) < width {
       canvas[Point(x + columns.column(of: cursor), rect.y)] = Cell("◆", accent)
     }
   }

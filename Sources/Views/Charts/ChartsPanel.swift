@@ -12,7 +12,7 @@ struct ChartsPanel: Panel {
     view: ViewInfo(name: "charts", placement: .stage),
     keys: [PanelKey(key: .enter, help: "jump to the time under the chart cursor", example: "seek 4s")])
 
-  /// The most events that one refresh reads. A long run loads over several frames.
+  /// The maximum number of events that one refresh reads. A long run loads over several frames.
   static let eventsPerRefresh = 20_000
 
   /// The time whose values are shown, or nil for the latest.

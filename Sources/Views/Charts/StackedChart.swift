@@ -1,11 +1,11 @@
 import Engine
 
-/// A quantity over time that the system itself keeps: a value for each second that is over.
+/// A time series that the system defines, with one value per completed second.
 package struct OwnSeries {
   package var schema: SeriesSchema
   package var values: [Int]
 
-  /// All of a world's, as they are now: going back in time shows the past as it was.
+  /// Returns all of a system's series up to the current time, so rewinding shows them as they were.
   package static func all(of world: any World) -> [OwnSeries] {
     let seconds = Int(world.now.microseconds / 1_000_000)
     return world.schema.series.map { schema in
@@ -22,35 +22,36 @@ extension SeriesSchema.Unit {
     case .milliseconds: .latency
     }
   }
-  /// How many of what a chart counts in are one of these.
+
+  /// The factor that converts a value in this unit to the chart's unit.
   fileprivate var factor: Int { self == .milliseconds ? 1000 : 1 }
 }
 
 extension ChartColumns {
-  /// A chart for each title, in the order of the system, with the quantities of that title as its layers.
-  func charts(of own: [OwnSeries]) -> [Chart] {
+  /// Returns one chart per title, in the system's order. Series that share a title are stacked.
+  func charts(of allSeries: [OwnSeries]) -> [Chart] {
     var titles: [String] = []
-    for series in own where !titles.contains(series.schema.chart) { titles.append(series.schema.chart) }
+    for series in allSeries where !titles.contains(series.schema.chart) { titles.append(series.schema.chart) }
     return titles.map { title in
-      let parts = own.filter { $0.schema.chart == title }
-      let unit = parts[0].schema.unit.chart
-      if parts.count == 1 {
-        let name = parts[0].schema.name
-        let whole = name.lowercased() == title.lowercased() ? title : "\(title): \(name)"
-        return Chart(title: whole, unit: unit, short: name, values: values(of: parts[0]), isOwn: true)
+      let group = allSeries.filter { $0.schema.chart == title }
+      let unit = group[0].schema.unit.chart
+      if group.count == 1 {
+        let name = group[0].schema.name
+        let fullTitle = name.lowercased() == title.lowercased() ? title : "\(title): \(name)"
+        return Chart(title: fullTitle, unit: unit, short: name, values: values(of: group[0]), isOwn: true)
       }
-      let layers = parts.map { Chart.Layer(name: $0.schema.name, values: values(of: $0)) }
+      let layers = group.map { Chart.Layer(name: $0.schema.name, values: values(of: $0)) }
       let sums = buckets.indices.map { column -> Int? in
-        let known = layers.compactMap { $0.values[column] }
-        return known.isEmpty ? nil : known.reduce(0, +)
+        let layerValues = layers.compactMap { $0.values[column] }
+        return layerValues.isEmpty ? nil : layerValues.reduce(0, +)
       }
       return Chart(
         title: title, unit: unit, short: title.lowercased(), values: sums, isOwn: true, layers: layers)
     }
   }
 
-  /// The value of each column: of seconds that share one, the mean of what is counted by the second, else the
-  /// largest.
+  /// Returns a series' value for each column. A column that spans several seconds gets their mean for a rate,
+  /// and their maximum otherwise.
   private func values(of series: OwnSeries) -> [Int?] {
     buckets.indices.map { column in
       let first = Int(Int64(column) * width / 1_000_000)
@@ -66,8 +67,10 @@ extension ChartColumns {
 
 extension Chart {
   private static let patterns: [Unicode.Scalar] = ["█", "▒", "░", "·"]
-  /// What fills a layer: the pattern tells it from the others where there is no colour.
+
+  /// Returns a layer's fill character, which distinguishes it even without color.
   static func sign(_ layer: Int) -> Unicode.Scalar { patterns[layer % patterns.count] }
+
   static func pattern(_ layer: Int) -> String { String(Character(sign(layer))) }
 
   var unitWords: String {
@@ -77,20 +80,21 @@ extension Chart {
     case .share, .count: ""
     }
   }
-  /// The last column up to this one of which there is something to tell: a second that is not over has no
-  /// value of its own.
+
+  /// Returns the last column up to `column` that has data. A system's series has none for the current second.
   func told(_ column: Int) -> Int {
     guard isOwn else { return column }
     return values.prefix(column + 1).lastIndex { $0 != nil } ?? column
   }
-  /// The value of a layer without its unit.
+
+  /// Formats a layer's value for the legend. Rates omit their unit, which is in the title.
   func number(_ layer: Layer, at column: Int) -> String {
     guard layer.values.indices.contains(column), let value = layer.values[column] else { return "-" }
     return unit == .perSecond ? "\(value)" : text(value)
   }
 
-  /// Which layer each row of a column shows, from the bottom. What is more than nothing has a row, where
-  /// there are rows for all.
+  /// Returns the layer that each row of a column shows, from the bottom up. Every nonzero layer gets at least
+  /// one row, as long as there are rows left.
   func rows(at column: Int, of height: Int) -> [Int] {
     var sum = 0
     var rows: [Int] = []

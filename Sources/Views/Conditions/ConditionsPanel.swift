@@ -32,15 +32,16 @@ struct ConditionsPane: Pane {
   func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width >= 2, rect.height >= 2 else { return }
     canvas.clipped(to: rect) { canvas in
-      let isSound = problems.isEmpty
+      let isValid = problems.isEmpty
       let count = "\(conditions.count { $0.holds == true }) of \(conditions.count) hold"
-      let title = isSound ? "Conditions" : problems.count == 1 ? "1 error" : "\(problems.count) errors"
+      let errorCount = problems.count == 1 ? "1 error" : "\(problems.count) errors"
+      let title = isValid ? "Conditions" : errorCount
       let frame = theme.frame(
-        title, right: isSound ? count : "previous version", note: isSound ? "" : "Fix it and save",
+        title, right: isValid ? count : "previous version", note: isValid ? "" : "Fix it and save",
         isFocused: isFocused)
       let inside = frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      let room = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
-      canvas.clipped(to: room) { canvas in rows(room.width).draw(on: &canvas, in: room) }
+      let content = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
+      canvas.clipped(to: content) { canvas in rows(content.width).draw(on: &canvas, in: content) }
       theme.settle(&canvas, in: rect)
     }
   }
@@ -51,17 +52,17 @@ struct ConditionsPane: Pane {
     if conditions.isEmpty, problems.isEmpty {
       rows.add("No conditions on this page.", style: theme.style(.muted))
     }
-    var kind: LiveCondition.Kind?
+    var previousKind: LiveCondition.Kind?
     for condition in conditions {
-      if condition.kind != kind { rows.add(condition.kind.rawValue, style: theme.style(.muted)) }
-      kind = condition.kind
-      let mark =
+      if condition.kind != previousKind { rows.add(condition.kind.rawValue, style: theme.style(.muted)) }
+      previousKind = condition.kind
+      let marker =
         switch condition.holds {
         case true: Span("\(theme.glyph(.done)) ", theme.style(.good))
         case false: Span("\(theme.glyph(.open)) ", theme.style(.text))
         case nil: Span("? ", theme.style(.muted))
         }
-      rows.add(condition.label.withoutMarks, lead: [mark])
+      rows.add(condition.label.withoutMarks, lead: [marker])
       guard !condition.measured.isEmpty else { continue }
       rows.add(condition.measured.withoutMarks, lead: [Span("  ")], style: theme.style(.muted))
     }

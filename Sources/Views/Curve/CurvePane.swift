@@ -1,18 +1,21 @@
 import TUI
 
-/// Points on two axes that start at 0, joined by dotted lines.
+/// Draws a scatter plot with one point per run, joined by dotted lines. Both axes start at 0.
 struct CurvePane: Pane {
-  /// What one run says.
+  /// One run's point on the plot.
   struct Sample {
     var name: String
     var x: Double
     var y: Double
-    /// The two numbers as text.
+    /// The formatted x and y values, in that order.
     var words: [String]
-    /// Whether its run still goes on, so that the point can move.
+    /// Whether the run is still going, so the point may yet move.
     var isOpen: Bool
   }
+
+  /// The name of the x axis.
   var x = ""
+  /// The name of the y axis.
   var y = ""
   var points: [Sample] = []
   var theme = Theme()
@@ -25,96 +28,105 @@ struct CurvePane: Pane {
     theme.frame(
       title, right: count, note: isFocused ? "arrows change axes" : "", isFocused: isFocused
     ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-    let room = Rect(x: rect.x + 2, y: rect.y + 1, width: rect.width - 4, height: rect.height - 2)
-    canvas.clipped(to: room) { canvas in
+    let content = Rect(x: rect.x + 2, y: rect.y + 1, width: rect.width - 4, height: rect.height - 2)
+    canvas.clipped(to: content) { canvas in
       if points.isEmpty {
-        let words = "No run has this data yet."
-        canvas.write(words.fitted(to: room.width), at: Point(room.x, room.y), style: theme.style(.muted))
-      } else if room.height >= 4, room.width >= 16 {
-        drawCurve(on: &canvas, in: room)
+        let message = "No run has this data yet."
+        canvas.write(
+          message.fitted(to: content.width), at: Point(content.x, content.y), style: theme.style(.muted))
+      } else if content.height >= 4, content.width >= 16 {
+        drawCurve(on: &canvas, in: content)
       }
     }
     theme.settle(&canvas, in: rect)
   }
 
-  private func drawCurve(on canvas: inout Canvas, in room: Rect) {
-    let highest = points.max { $0.y < $1.y }?.words[1] ?? ""
-    let left = min(highest.columns, room.width / 4) + 1
+  private func drawCurve(on canvas: inout Canvas, in area: Rect) {
+    let maxYLabel = points.max { $0.y < $1.y }?.words[1] ?? ""
+    let gutter = min(maxYLabel.columns, area.width / 4) + 1
     let plot = Rect(
-      x: room.x + left, y: room.y, width: room.width - left, height: room.height - 2)
-    drawAxes(highest, on: &canvas, around: plot)
-    let places = self.places(in: plot)
-    let whole = zip(points, places).filter { !$0.0.isOpen }.map(\.1).sorted { ($0.x, $0.y) < ($1.x, $1.y) }
-    for (one, next) in zip(whole, whole.dropFirst()) where next.x - one.x > 1 {
-      for x in (one.x + 1)..<next.x {
-        let share = Double(x - one.x) / Double(next.x - one.x)
-        let y = one.y + Int((share * Double(next.y - one.y)).rounded())
+      x: area.x + gutter, y: area.y, width: area.width - gutter, height: area.height - 2)
+    drawAxes(maxYLabel, on: &canvas, around: plot)
+    let positions = self.places(in: plot)
+    let finished = zip(points, positions).filter { !$0.0.isOpen }.map(\.1).sorted {
+      ($0.x, $0.y) < ($1.x, $1.y)
+    }
+    for (previous, next) in zip(finished, finished.dropFirst()) where next.x - previous.x > 1 {
+      for x in (previous.x + 1)..<next.x {
+        let fraction = Double(x - previous.x) / Double(next.x - previous.x)
+        let y = previous.y + Int((fraction * Double(next.y - previous.y)).rounded())
         canvas[Point(x, y)] = Cell("·", theme.style(.muted))
       }
     }
-    for (point, place) in zip(points, places) {
-      canvas[place] = Cell(point.isOpen ? "○" : "●", theme.style(.accent).adding(.bold))
+    for (point, position) in zip(points, positions) {
+      canvas[position] = Cell(point.isOpen ? "○" : "●", theme.style(.accent).adding(.bold))
     }
-    for (point, place) in zip(points, places) { label(point, at: place, on: &canvas, in: plot) }
+    for (point, position) in zip(points, positions) { label(point, at: position, on: &canvas, in: plot) }
   }
 
-  /// Where the points are. To the right of the last one there is room for its name.
+  /// Returns each point's cell, leaving space for a label to the right of the last one.
   private func places(in plot: Rect) -> [Point] {
-    let right = points.map { label($0).columns }.max() ?? 0
-    let width = Double(plot.width - 1 - min(right + 2, plot.width / 3))
+    let labelWidth = points.map { label($0).columns }.max() ?? 0
+    let width = Double(plot.width - 1 - min(labelWidth + 2, plot.width / 3))
     let height = Double(plot.height - 1)
-    let most = (x: points.map(\.x).max() ?? 0, y: points.map(\.y).max() ?? 0)
-    func part(_ value: Double, of most: Double) -> Double { most > 0 ? max(0, value) / most : 0 }
+    let maximum = (x: points.map(\.x).max() ?? 0, y: points.map(\.y).max() ?? 0)
+    func fraction(_ value: Double, of maximum: Double) -> Double { maximum > 0 ? max(0, value) / maximum : 0 }
     return points.map { point in
       Point(
-        plot.x + Int((part(point.x, of: most.x) * width).rounded()),
-        plot.maxY - 1 - Int((part(point.y, of: most.y) * height).rounded()))
+        plot.x + Int((fraction(point.x, of: maximum.x) * width).rounded()),
+        plot.maxY - 1 - Int((fraction(point.y, of: maximum.y) * height).rounded()))
     }
   }
 
   private func label(_ point: Sample) -> String { "\(point.name) \(point.words[1])" }
-  /// Writes the name beside a point, where it covers least: above to the right, on its line, or below.
-  private func label(_ point: Sample, at place: Point, on canvas: inout Canvas, in plot: Rect) {
-    let words = label(point)
-    let length = words.columns
-    let choices = [(1, -1), (2, 0), (1, 1), (-length, -1), (-1 - length, 0), (-length, 1)].map {
-      Point(place.x + $0.0, place.y + $0.1)
+
+  /// Draws a point's label wherever it covers the least, preferably above and to the right. Skips the label
+  /// if it would cover text or another point.
+  private func label(_ point: Sample, at position: Point, on canvas: inout Canvas, in plot: Rect) {
+    let text = label(point)
+    let length = text.columns
+    let candidates = [(1, -1), (2, 0), (1, 1), (-length, -1), (-1 - length, 0), (-length, 1)].map {
+      Point(position.x + $0.0, position.y + $0.1)
     }
+    let overlapCost = 100
     func cost(_ start: Point) -> Int {
       guard start.x >= plot.x, start.x + length <= plot.maxX, start.y >= plot.y, start.y < plot.maxY else {
         return .max
       }
-      return (start.x..<start.x + length).reduce(0) { cost, x in
-        let scalar = canvas[Point(x, start.y)].scalar
-        return cost + (scalar == " " ? 0 : scalar == "·" ? 1 : 100)
+      return (start.x..<start.x + length).reduce(0) { total, x in
+        switch canvas[Point(x, start.y)].scalar {
+        case " ": total
+        case "·": total + 1
+        default: total + overlapCost
+        }
       }
     }
-    guard let best = choices.min(by: { cost($0) < cost($1) }), cost(best) < 100 else { return }
-    canvas.write(words, at: best, style: point.isOpen ? theme.style(.accent) : .plain)
+    guard let best = candidates.min(by: { cost($0) < cost($1) }), cost(best) < overlapCost else { return }
+    canvas.write(text, at: best, style: point.isOpen ? theme.style(.accent) : .plain)
   }
 
-  /// The upright axis with its ends, and below the plot the number of each point.
-  private func drawAxes(_ highest: String, on canvas: inout Canvas, around plot: Rect) {
-    let lines = theme.style(.frame)
+  /// Draws both axes, with the y range on the left and each point's x value underneath.
+  private func drawAxes(_ maxYLabel: String, on canvas: inout Canvas, around plot: Rect) {
+    let axisStyle = theme.style(.frame)
     let muted = theme.style(.muted)
-    let base = plot.maxY
-    for y in plot.y..<base {
-      let words = y == plot.y ? highest : y == base - 1 ? "0" : ""
-      canvas[Point(plot.x - 1, y)] = Cell(words.isEmpty ? "│" : "┤", lines)
-      canvas.write(words, at: Point(plot.x - 1 - words.columns, y), style: muted)
+    let axisY = plot.maxY
+    for y in plot.y..<axisY {
+      let text = if y == plot.y { maxYLabel } else if y == axisY - 1 { "0" } else { "" }
+      canvas[Point(plot.x - 1, y)] = Cell(text.isEmpty ? "│" : "┤", axisStyle)
+      canvas.write(text, at: Point(plot.x - 1 - text.columns, y), style: muted)
     }
-    canvas[Point(plot.x - 1, base)] = Cell("└", lines)
-    for x in plot.x..<plot.maxX { canvas[Point(x, base)] = Cell("─", lines) }
-    var free = plot.x - 1
-    for (point, place) in zip(points, places(in: plot)).sorted(by: { $0.1.x < $1.1.x }) {
-      let words = point.words[0]
-      let start = max(plot.x - 1, place.x - words.columns / 2)
-      guard start >= free else { continue }
-      canvas[Point(place.x, base)] = Cell("┬", lines)
-      free = canvas.write(words, at: Point(start, base + 1), style: muted) + 1
+    canvas[Point(plot.x - 1, axisY)] = Cell("└", axisStyle)
+    for x in plot.x..<plot.maxX { canvas[Point(x, axisY)] = Cell("─", axisStyle) }
+    var nextFreeX = plot.x - 1
+    for (point, position) in zip(points, places(in: plot)).sorted(by: { $0.1.x < $1.1.x }) {
+      let text = point.words[0]
+      let start = max(plot.x - 1, position.x - text.columns / 2)
+      guard start >= nextFreeX else { continue }
+      canvas[Point(position.x, axisY)] = Cell("┬", axisStyle)
+      nextFreeX = canvas.write(text, at: Point(start, axisY + 1), style: muted) + 1
     }
-    if plot.maxX - x.columns > free {
-      canvas.write(x, at: Point(plot.maxX - x.columns, base + 1), style: muted)
+    if plot.maxX - x.columns > nextFreeX {
+      canvas.write(x, at: Point(plot.maxX - x.columns, axisY + 1), style: muted)
     }
   }
 }

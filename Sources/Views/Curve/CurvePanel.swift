@@ -23,10 +23,11 @@ struct CurvePanel: Panel {
   /// Returns everything that can go on an axis, starting with the columns of the lesson's table of runs.
   private static func numbers(in context: ViewContext) -> [String] {
     let schema = context.world.schema
-    let asked = (context.lesson?.columns ?? []).filter { $0.condition.type.isNumber }.map(\.name)
-    let known = (schema.parameters.map { ($0.name, $0.type) } + schema.metrics.map { ($0.name, $0.type) })
+    let lessonColumns = (context.lesson?.columns ?? []).filter { $0.condition.type.isNumber }.map(\.name)
+    let schemaNames =
+      (schema.parameters.map { ($0.name, $0.type) } + schema.metrics.map { ($0.name, $0.type) })
       .filter { $0.1.isNumber }.map(\.0)
-    return asked + known.filter { !asked.contains($0) } + ["availability"]
+    return lessonColumns + schemaNames.filter { !lessonColumns.contains($0) } + ["availability"]
   }
 
   private func axes(in context: ViewContext) -> (x: String, y: String) {
@@ -34,27 +35,27 @@ struct CurvePanel: Panel {
     let schema = context.world.schema
     let setting =
       schema.parameters.first(where: \.isNodeCount) ?? schema.parameters.first { $0.type.isNumber }
-    let figure = schema.metrics.first { $0.type.isNumber }
-    return (words.first ?? setting?.name ?? "now", words.dropFirst().first ?? figure?.name ?? "availability")
+    let metric = schema.metrics.first { $0.type.isNumber }
+    return (words.first ?? setting?.name ?? "now", words.dropFirst().first ?? metric?.name ?? "availability")
   }
 
   mutating func refresh(in context: ViewContext) {
     guard isOpen(in: context) else { return }
     let axes = axes(in: context)
-    let asked = context.lesson?.columns ?? []
-    let own = [axes.x, axes.y].compactMap { name in
-      asked.first { $0.name == name } ?? RunColumn(name, asking: name, of: context.world)
+    let lessonColumns = context.lesson?.columns ?? []
+    let axisColumns = [axes.x, axes.y].compactMap { name in
+      lessonColumns.first { $0.name == name } ?? RunColumn(name, asking: name, of: context.world)
     }
     pane.x = axes.x
     pane.y = axes.y
     pane.points = []
-    guard own.count == 2 else { return }
+    guard axisColumns.count == 2 else { return }
     // The lesson already tracks its own columns for the current run, so reuse them if possible.
-    let columns = own.allSatisfy(asked.contains) ? asked : own
+    let columns = axisColumns.allSatisfy(lessonColumns.contains) ? lessonColumns : axisColumns
     table.follow(context.session, columns: columns)
-    let places = own.compactMap { columns.firstIndex(of: $0) }
+    let indices = axisColumns.compactMap { columns.firstIndex(of: $0) }
     pane.points = table.rows(of: context.session).compactMap { row in
-      let values = places.map { row.values[$0] }
+      let values = indices.map { row.values[$0] }
       let amounts = values.compactMap(\.amount)
       guard amounts.count == 2, !row.isPresent || context.session.now > .zero else { return nil }
       return CurvePane.Sample(
@@ -86,14 +87,14 @@ struct CurvePanel: Panel {
 
   private static func parseArgument(_ reader: inout TokenReader) throws(Diagnostic) -> String {
     if reader.isAtEnd { return "" }
-    let below = try reader.name("a setting or metric").text
-    return reader.isAtEnd ? below : try below + " " + reader.name("a metric").text
+    let xAxis = try reader.name("a setting or metric").text
+    return reader.isAtEnd ? xAxis : try xAxis + " " + reader.name("a metric").text
   }
 
   private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
-    let known = Self.numbers(in: context)
-    if let unknown = argument.split(separator: " ").map(String.init).first(where: { !known.contains($0) }) {
-      return [.say(unknownName("No setting or metric", unknown, among: known))]
+    let names = Self.numbers(in: context)
+    if let unknown = argument.split(separator: " ").map(String.init).first(where: { !names.contains($0) }) {
+      return [.say(unknownName("No setting or metric", unknown, among: names))]
     }
     if !argument.isEmpty { subject = argument }
     let axes = axes(in: context)
@@ -102,9 +103,9 @@ struct CurvePanel: Panel {
 
   /// Changes the y axis with up and down, and the x axis with left and right.
   private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
-    let known = Self.numbers(in: context)
+    let names = Self.numbers(in: context)
     let axes = axes(in: context)
-    func next(_ name: String) -> String { known.cycle(from: name, by: move.step) ?? name }
+    func next(_ name: String) -> String { names.cycle(from: name, by: move.step) ?? name }
     return show(move.isVertical ? "\(axes.x) \(next(axes.y))" : "\(next(axes.x)) \(axes.y)", in: context)
   }
 }

@@ -36,19 +36,21 @@ struct DeliveriesPanel: Panel {
         note: isFocused && !lines.isEmpty ? "\(keys) delivers" : "", isFocused: isFocused
       ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       if lines.isEmpty {
-        let words = "Nothing is in flight."
-        canvas.write(words, at: Point(inside.x + 1, inside.y), style: theme.style(.muted))
+        let message = "Nothing is in flight."
+        canvas.write(message, at: Point(inside.x + 1, inside.y), style: theme.style(.muted))
       }
-      let places = lines.indices.dropFirst(firstLine(of: inside.height)).prefix(inside.height)
-      for (row, place) in places.enumerated() {
-        let line = lines[place]
+      let visibleIndices = lines.indices.dropFirst(firstLine(of: inside.height)).prefix(inside.height)
+      for (row, index) in visibleIndices.enumerated() {
+        let line = lines[index]
         let age = String(line.age)
-        let isSelected = isFocused && place == selected
-        let room = inside.width - age.columns - 1
-        let text = "\(place < 9 ? String(place + 1) : " ") \(line.text(in: context.roster, width: room - 2))"
+        let isSelected = isFocused && index == selected
+        let textWidth = inside.width - age.columns - 1
+        let text =
+          "\(index < 9 ? String(index + 1) : " ") \(line.text(in: context.roster, width: textWidth - 2))"
         let start = Point(inside.x, inside.y + row)
         canvas.write(
-          text.padded(to: room) + " " + age, at: start, style: isSelected ? theme.style(.selection) : .plain)
+          text.padded(to: textWidth) + " " + age, at: start,
+          style: isSelected ? theme.style(.selection) : .plain)
         if isSelected { canvas.rest(at: start) }
       }
       theme.settle(&canvas, in: rect)
@@ -102,26 +104,28 @@ package struct DeliveryLine: Sendable {
   package let age: Int
 
   /// Groups messages into lines, in the order in which they were sent.
-  package static func lines(of flights: [MessageView]) -> [DeliveryLine] {
-    flights.reduce(into: []) { lines, flight in
-      let payload = flight.payload
-      let said = payload.parts.filter { $0.value != .none }.map(\.words)
-      let words = ([payload.name] + said).joined(separator: " ")
-      if let place = lines.lastIndex(where: { $0.takes(flight.name, words) }) {
-        lines[place].messages.append(flight.name)
+  package static func lines(of messages: [MessageView]) -> [DeliveryLine] {
+    messages.reduce(into: []) { lines, message in
+      let payload = message.payload
+      let fields = payload.parts.filter { $0.value != .none }.map(\.words)
+      let text = ([payload.name] + fields).joined(separator: " ")
+      if let index = lines.lastIndex(where: { $0.takes(message.name, text) }) {
+        lines[index].messages.append(message.name)
       } else {
-        lines.append(DeliveryLine(messages: [flight.name], words: words, age: flight.passedOver))
+        lines.append(DeliveryLine(messages: [message.name], words: text, age: message.passedOver))
       }
     }
   }
-  private func takes(_ name: MessageName, _ words: String) -> Bool {
-    guard words == self.words, !messages.contains(where: { $0.from == name.from && $0.to == name.to }) else {
+
+  /// Returns whether a message can join this group.
+  private func takes(_ name: MessageName, _ text: String) -> Bool {
+    guard text == words, !messages.contains(where: { $0.from == name.from && $0.to == name.to }) else {
       return false
     }
     return messages.allSatisfy { $0.from == name.from } || messages.allSatisfy { $0.to == name.to }
   }
 
-  /// `p1>a1 a2 a3 prepare 3`, or `p1>3 nodes prepare 3` if the names don't fit.
+  /// Formats the group as `p1>a1 a2 a3 prepare 3`, or as `p1>3 nodes prepare 3` if the names don't fit.
   package func text(in roster: Roster, width: Int) -> String {
     func names(_ ids: [NodeID]) -> [String] {
       ids.reduce(into: []) { names, id in
@@ -132,7 +136,7 @@ package struct DeliveryLine: Sendable {
     let to = names(messages.map(\.to))
     let full = "\(from.joined(separator: " "))>\(to.joined(separator: " ")) \(words)"
     if full.columns <= width { return full }
-    func short(_ names: [String]) -> String { names.count == 1 ? names[0] : "\(names.count) nodes" }
-    return "\(short(from))>\(short(to)) \(words)".fitted(to: width)
+    func abbreviated(_ names: [String]) -> String { names.count == 1 ? names[0] : "\(names.count) nodes" }
+    return "\(abbreviated(from))>\(abbreviated(to)) \(words)".fitted(to: width)
   }
 }

@@ -1,23 +1,26 @@
 import Engine
 import Wording
 
-/// Which events are listed: all that fit every part that is given.
+/// Criteria that select the events to list. An event has to match all that are set.
 package struct EventFilter: Hashable, Sendable {
   package var node: String?
   package var kind: TraceView.Kind?
   package var text: String?
+
   package init(node: String? = nil, kind: TraceView.Kind? = nil, text: String? = nil) {
     self.node = node
     self.kind = kind
     self.text = text
   }
+
   package static let all = EventFilter()
-  /// The kinds that a filter can name, in the order in which a key goes through them.
+
+  /// The kinds that can be filtered on, in the order that the `F` key cycles through them.
   package static let kinds: [TraceView.Kind] = [
     .command, .boot, .send, .receive, .lost, .timer, .serve, .note, .violation, .outcome,
   ]
 
-  /// `node n2 kind receive text vote`; `off` where it lets everything through.
+  /// The filter as command arguments, such as `node n2 kind receive text vote`, or `off` if it's empty.
   package var words: String {
     var parts: [String] = []
     if let node { parts.append("node \(node)") }
@@ -26,7 +29,7 @@ package struct EventFilter: Hashable, Sendable {
     return parts.isEmpty ? "off" : parts.joined(separator: " ")
   }
 
-  /// The same with the next kind of event, and with all kinds after the last.
+  /// A copy that filters on the next kind of event. After the last kind, it matches all kinds again.
   package var withNextKind: EventFilter {
     var filter = self
     let next = kind.flatMap(Self.kinds.firstIndex).map { $0 + 1 } ?? 0
@@ -35,56 +38,64 @@ package struct EventFilter: Hashable, Sendable {
   }
 }
 
-/// The records that a filter lets through, found from the newest backwards, a part at a time.
+/// An incremental search for the events that match a filter, working backward from the newest.
 package struct EventScan: Sendable {
+  /// The inputs of a scan. If any of them changes, the scan starts over.
   package struct Question: Equatable, Sendable {
     var filter: EventFilter
     var viewpoint: NodeID?
     var generation: Int
+
     package init(filter: EventFilter, viewpoint: NodeID?, generation: Int) {
       self.filter = filter
       self.viewpoint = viewpoint
       self.generation = generation
     }
   }
+
   private(set) var question: Question?
-  /// Oldest first.
+  /// The trace indices of the matches so far, oldest first.
   package private(set) var found: [Int] = []
-  /// The records from `low` up to `high` were looked at.
+  /// The first trace index that has been scanned.
   private var low = 0
+  /// One past the last trace index that has been scanned.
   private var high = 0
+
   package var isComplete: Bool { low == 0 }
 
   package init() {}
 
-  /// Looks at what is new, then further back until so many records are found, or `limit` were looked at.
-  package mutating func follow(_ world: any World, _ question: Question, wanted: Int = .max, limit: Int) {
+  /// Scans any new events, then continues backward until there are `minMatches` matches or `limit` older
+  /// events have been scanned.
+  package mutating func follow(_ world: any World, _ query: Question, wanted: Int = .max, limit: Int) {
     let count = world.traceCount
-    if question != self.question || count > high + limit {
-      self.question = question
+    if query != self.question || count > high + limit {
+      self.question = query
       found = []
       low = count
       high = count
     }
     if count < high {
       while let last = found.last, last >= count { found.removeLast() }
-      (high, low) = (count, min(low, count))
+      high = count
+      low = min(low, count)
     }
-    let fits = Self.test(question, world)
-    for index in high..<count where fits(index) { found.append(index) }
+    let isMatch = Self.test(query, world)
+    for index in high..<count where isMatch(index) { found.append(index) }
     high = count
     var older: [Int] = []
-    let bottom = max(0, low - limit)
-    while low > bottom, found.count + older.count < wanted {
+    let lowerBound = max(0, low - limit)
+    while low > lowerBound, found.count + older.count < wanted {
       low -= 1
-      if fits(low) { older.append(low) }
+      if isMatch(low) { older.append(low) }
     }
     if !older.isEmpty { found = older.reversed() + found }
   }
 
-  static func test(_ question: Question, _ world: any World) -> (Int) -> Bool {
-    let filter = question.filter
-    let viewpoint = question.viewpoint
+  /// Returns a function that tests whether the event at a trace index matches the query.
+  static func test(_ query: Question, _ world: any World) -> (Int) -> Bool {
+    let filter = query.filter
+    let viewpoint = query.viewpoint
     let node = filter.node.map { world.roster.id(named: $0) ?? NodeID(-1) }
     let needle = filter.text?.lowercased()
     return { index in
@@ -92,34 +103,37 @@ package struct EventScan: Sendable {
       if viewpoint != nil || node != nil {
         let event = world.traceEvent(index)
         if let viewpoint, !event.isKnown(to: viewpoint) { return false }
-        // An event is that of its node; what was lost is of both ends, as it happened to neither.
+        // A lost message belongs to neither end in particular, so it matches both sender and receiver.
         if let node, event.node != node, event.kind != .lost || event.other != node { return false }
       }
       guard let needle else { return true }
       return Self.words(world.traceLine(index), world.roster).contains(needle)
     }
   }
-  /// What a line says, for finding: in lower case.
+
+  /// Returns the lowercase text that searches are matched against.
   package static func words(_ line: TraceView, _ roster: Roster) -> String {
-    let ends = [line.node, line.other].compactMap { $0.map(roster.name) }.joined(separator: " ")
-    return "\(ends) \(line.words)".lowercased()
+    let endpoints = [line.node, line.other].compactMap { $0.map(roster.name) }.joined(separator: " ")
+    return "\(endpoints) \(line.words)".lowercased()
   }
 }
 
-/// The records that are listed, oldest first: all, or those that were found.
+/// The trace indices of the listed events, oldest first.
 package struct EventList {
-  /// Nil where nothing is left out.
+  /// The indices that match the filter, or nil if every event is listed.
   var found: [Int]?
-  /// How many records there are in all.
+  /// The number of events in the trace.
   var total: Int
 
   package init(found: [Int]?, total: Int) {
     self.found = found
     self.total = total
   }
+
   package var count: Int { found?.count ?? total }
-  package subscript(place: Int) -> Int { found?[place] ?? place }
-  /// The place of the last record at or before `index`; -1 where there is none.
+  package subscript(row: Int) -> Int { found?[row] ?? row }
+
+  /// Returns the row of the last listed event at or before a trace index, or -1 if there is none.
   package func place(of index: Int) -> Int {
     (0..<count).partitioningIndex { self[$0] > index } - 1
   }

@@ -2,26 +2,27 @@ import Engine
 import TUI
 import Wording
 
-/// What happened: the last events up to now, newest at the bottom.
+/// Draws the most recent events, with the newest at the bottom.
 package struct EventsPane: Pane {
-  /// Oldest first; the last of them is now.
+  /// The events to draw, oldest first.
   package var lines: [TraceView]
-  /// How many there are in all.
+  /// The number of events in the whole trace.
   package var count: Int
   package var roster: Roster
   package var theme: Theme
+  /// The trace index of the highlighted event.
   package var selected: Int?
   package var viewpoint: NodeID?
   package var isFocused: Bool
-  /// Whether the last line is the present.
+  /// Whether the last line is the current event.
   package var showsNow = true
-  /// One row a line, since the keys go through them.
+  /// Whether each event gets exactly one row instead of wrapping, as it does while the cursor is in use.
   package var isListed = false
-  /// How many a filter leaves, in words; empty without one.
+  /// The number of matches as text, such as `12 of 340`. Empty if there's no filter.
   package var counted = ""
-  /// What stands in the lower edge of the frame.
+  /// The text on the bottom border.
   package var note = ""
-  /// The clock of who looks; nil: true time.
+  /// The viewpoint's clock, or nil to show true time.
   package var own: OwnClock?
 
   package init(
@@ -37,7 +38,8 @@ package struct EventsPane: Pane {
     self.viewpoint = viewpoint
     self.isFocused = isFocused
   }
-  /// The newest lines of a world, as many as any pane can show.
+
+  /// Creates a pane with the last `limit` events of a run.
   package init(
     _ world: any World, theme: Theme, limit: Int = 120, viewpoint: NodeID? = nil, isFocused: Bool = false
   ) {
@@ -49,9 +51,9 @@ package struct EventsPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
-      let seen = viewpoint.map { id in lines.filter { $0.event.isKnown(to: id) } } ?? lines
+      let visibleLines = viewpoint.map { id in lines.filter { $0.event.isKnown(to: id) } } ?? lines
       let title = viewpoint.map { "What \(roster.name($0)) saw" } ?? "What happened"
-      let right = counted.isEmpty ? viewpoint == nil ? "e all \(count) events" : "" : counted
+      let right = counted.isEmpty && viewpoint == nil ? "e all \(count) events" : counted
       let inside: Rect
       if rect.height >= 3 {
         inside = theme.frame(title, right: right, note: note, isFocused: isFocused).draw(
@@ -59,54 +61,54 @@ package struct EventsPane: Pane {
       } else {
         inside = rect
       }
-      if seen.isEmpty {
-        let words = nothing.fitted(to: inside.width - 2)
-        canvas.write(words, at: Point(inside.x + 1, inside.y), style: theme.style(.muted))
+      if visibleLines.isEmpty {
+        let message = nothing.fitted(to: inside.width - 2)
+        canvas.write(message, at: Point(inside.x + 1, inside.y), style: theme.style(.muted))
       }
       drawLines(
-        seen, on: &canvas,
+        visibleLines, on: &canvas,
         in: Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height))
       theme.settle(&canvas, in: rect)
     }
   }
 
-  /// Why no event is listed. In a node's view, others may have done a lot.
+  /// Explains why the list is empty. In a node's view, there may be events that the node hasn't seen.
   private var nothing: String {
     if count == 0 { return "Nothing yet. Press . for the first event, Space to play." }
     if let viewpoint { return "\(roster.name(viewpoint)) has seen nothing. V leaves its view." }
     return "No matching events. :filter off shows all."
   }
 
-  /// The newest at the bottom; long sentences take a second row where the pane is a log of its own.
-  private func drawLines(_ seen: [TraceView], on canvas: inout Canvas, in rect: Rect) {
-    let whoWidth = whoWidth(seen.suffix(rect.height), in: rect.width)
-    let indent = 10 + whoWidth + 2
+  /// Draws as many of the newest events as fit. Long descriptions wrap if the pane is tall enough.
+  private func drawLines(_ lines: [TraceView], on canvas: inout Canvas, in rect: Rect) {
+    let endpointsWidth = whoWidth(lines.suffix(rect.height), in: rect.width)
+    let indent = 10 + endpointsWidth + 2
     let width = max(8, rect.width - indent)
     var blocks: [(line: TraceView, rows: [String])] = []
-    var rows = 0
-    for line in seen.reversed() {
-      let sentence = sentence(line, width: width)
+    var rowCount = 0
+    for line in lines.reversed() {
+      let text = sentence(line, width: width)
       let wrapped =
         rect.height >= 10 && !isListed
-        ? TextFlow(sentence, width: width).lines.map(\.text) : [sentence.fitted(to: width)]
-      guard rows + wrapped.count <= rect.height else { break }
-      rows += wrapped.count
+        ? TextFlow(text, width: width).lines.map(\.text) : [text.fitted(to: width)]
+      guard rowCount + wrapped.count <= rect.height else { break }
+      rowCount += wrapped.count
       blocks.append((line, wrapped))
     }
     var y = rect.y
     for (index, block) in blocks.reversed().enumerated() {
       let isNow = showsNow && index == blocks.count - 1
       draw(
-        block.line, isNow: isNow, whoWidth: whoWidth, on: &canvas,
+        block.line, isNow: isNow, whoWidth: endpointsWidth, on: &canvas,
         in: Rect(x: rect.x, y: y, width: rect.width, height: 1))
       for row in block.rows {
         canvas.write(
           row.fitted(to: width), at: Point(rect.x + indent, y), style: bodyStyle(block.line, isNow: isNow))
         y += 1
       }
-      // The present is said behind its sentence, or before it where that fills its row.
-      let isShort = block.rows.last.map { $0.columns + 6 <= width } ?? true
-      if isNow, isShort, rect.width > 40 {
+      // Mark the current event after its text, or in the left margin if the text fills the row.
+      let hasSpace = (block.rows.last?.columns ?? 0) + 6 <= width
+      if isNow, hasSpace, rect.width > 40 {
         canvas.write("◄ now", at: Point(rect.maxX - 5, y - 1), style: theme.style(.accent))
       } else if isNow, selected != block.line.index {
         canvas[Point(rect.x - 1, y - block.rows.count)] = Cell("◄", theme.style(.accent))
@@ -117,16 +119,18 @@ package struct EventsPane: Pane {
   private func whoWidth(_ lines: ArraySlice<TraceView>, in width: Int) -> Int {
     min(max(14, width / 3), lines.map { who($0).columns }.max() ?? 0)
   }
-  /// Both ends are seen: where there is no room for them as they are each gives way, the longer one first.
+
+  /// Returns the endpoints truncated to `width`. The longer name is shortened first, so both stay visible.
   private func who(_ line: TraceView, width: Int) -> String {
-    let whole = who(line)
-    guard whole.columns > width, let arrow = whole.firstIndex(of: "→") else { return whole.fitted(to: width) }
-    let ends = [String(whole[..<arrow]), String(whole[whole.index(after: arrow)...])]
+    let full = who(line)
+    guard full.columns > width, let arrow = full.firstIndex(of: "→") else { return full.fitted(to: width) }
+    let names = [String(full[..<arrow]), String(full[full.index(after: arrow)...])]
     let half = (width - 1) / 2
-    let first = min(ends[0].columns, max(half, width - 1 - ends[1].columns))
-    return ends[0].fitted(to: first) + "→" + ends[1].fitted(to: width - 1 - first)
+    let senderWidth = min(names[0].columns, max(half, width - 1 - names[1].columns))
+    return names[0].fitted(to: senderWidth) + "→" + names[1].fitted(to: width - 1 - senderWidth)
   }
-  /// `n2`, `n3→n2`: whose event it is, and where it came from or goes.
+
+  /// Returns the event's node, such as `n2`, or a message's sender and receiver, such as `n3→n2`.
   private func who(_ line: TraceView) -> String {
     guard let node = line.node, line.kind != .command else { return "" }
     guard let other = line.other else { return roster.name(node) }
@@ -135,15 +139,15 @@ package struct EventsPane: Pane {
       ? "\(roster.name(other))→\(roster.name(node))" : "\(roster.name(node))→\(roster.name(other))"
   }
 
-  /// What stands before the sentence: the time, a sign of its kind, and whose event it is.
+  /// Draws the columns before the description: the time, a symbol for the kind, and the endpoints.
   private func draw(_ line: TraceView, isNow: Bool, whoWidth: Int, on canvas: inout Canvas, in rect: Rect) {
-    let time = isNow ? theme.style(.accent) : theme.style(.muted)
-    let stamp = clock(own?.reading(at: line.time) ?? line.time)
-    let isBad = line.kind == .lost || line.kind == .violation
+    let timeStyle = isNow ? theme.style(.accent) : theme.style(.muted)
+    let timestamp = clock(own?.reading(at: line.time) ?? line.time)
+    let isFailure = line.kind == .lost || line.kind == .violation
     let spans = [
-      Span(String(repeating: " ", count: max(0, 7 - stamp.columns)) + stamp, time),
-      Span(" " + sign(line.kind) + " ", isBad ? theme.style(.bad) : time),
-      Span(who(line, width: whoWidth), isNow ? time : .plain),
+      Span(String(repeating: " ", count: max(0, 7 - timestamp.columns)) + timestamp, timeStyle),
+      Span(" " + sign(line.kind) + " ", isFailure ? theme.style(.bad) : timeStyle),
+      Span(who(line, width: whoWidth), isNow ? timeStyle : .plain),
     ]
     canvas.write(spans, at: Point(rect.x, rect.y), width: rect.width)
     if selected == line.index {
@@ -151,17 +155,20 @@ package struct EventsPane: Pane {
       canvas[Point(rect.x - 1, rect.y)] = Cell(theme.glyph(.selection), theme.style(.selection))
     }
   }
+
   private func bodyStyle(_ line: TraceView, isNow: Bool) -> Style {
     if selected == line.index { return theme.style(.selection) }
     return isNow ? theme.style(.accent) : style(line.kind)
   }
+
   private func sentence(_ line: TraceView, width: Int) -> String {
     if line.kind == .command { return ":" + line.text }
-    let words = line.words
-    // Both ends stand before the sentence already.
-    guard words.columns > width, line.loss == .partition, let payload = line.payload else { return words }
+    let text = line.words
+    // The endpoints have their own column, so a long description can omit them.
+    guard text.columns > width, line.loss == .partition, let payload = line.payload else { return text }
     return "\(payload.words) is lost: partitioned"
   }
+
   private func style(_ kind: TraceView.Kind) -> Style {
     switch kind {
     case .lost, .violation: theme.style(.bad)
@@ -170,6 +177,7 @@ package struct EventsPane: Pane {
     default: .plain
     }
   }
+
   private func sign(_ kind: TraceView.Kind) -> String {
     switch kind {
     case .lost, .violation: "×"

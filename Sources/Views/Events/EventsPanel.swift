@@ -25,8 +25,10 @@ struct EventsPanel: Panel {
     ],
     commands: [.filter])
 
-  /// The most events that one key press scans.
+  /// The maximum number of events that one key press scans.
   private static let scanLimit = 100_000
+  /// The limit per refresh for a text filter, which is far slower than matching a kind or a node.
+  private static let textScanLimit = 2_000
   private static let emptyMessage = "No events to show. Use :filter off to see them all."
 
   /// The trace index under the cursor, or nil to follow the newest event.
@@ -40,8 +42,8 @@ struct EventsPanel: Panel {
 
   mutating func refresh(in context: ViewContext) {
     if let cursor, cursor >= context.world.traceCount { self.cursor = nil }
-    // Matching text is far slower than matching a kind or a node.
-    load(rows: context.size.height, limit: filter.text == nil ? Self.scanLimit : 2_000, in: context)
+    load(
+      rows: context.size.height, limit: filter.text == nil ? Self.scanLimit : Self.textScanLimit, in: context)
   }
 
   func isLoading(in context: ViewContext) -> Bool {
@@ -52,16 +54,17 @@ struct EventsPanel: Panel {
   /// Scans for enough matches to fill `rows` above the cursor, or for all of them if the filter is cheap.
   private mutating func load(rows: Int, limit: Int = scanLimit, in context: ViewContext) {
     guard isFiltered(in: context) else { return }
-    let question = EventScan.Question(
+    let query = EventScan.Question(
       filter: filter, viewpoint: context.viewpoint, generation: context.session.generation)
-    let wanted = filter.text == nil ? .max : neededCount(rows: rows, in: context)
-    scan.follow(context.world, question, wanted: wanted, limit: limit)
+    let minMatches = filter.text == nil ? .max : neededCount(rows: rows, in: context)
+    scan.follow(context.world, query, wanted: minMatches, limit: limit)
   }
 
   /// Returns the number of matches from the newest one back to `rows` above the cursor.
   private func neededCount(rows: Int, in context: ViewContext) -> Int {
+    guard let cursor else { return rows }
     let list = list(in: context)
-    return rows + (cursor.map { list.count - 1 - list.place(of: $0) } ?? 0)
+    return rows + list.count - 1 - list.place(of: cursor)
   }
 
   private func isFiltered(in context: ViewContext) -> Bool { filter != .all || context.viewpoint != nil }
@@ -88,19 +91,19 @@ struct EventsPanel: Panel {
     let list = list(in: context)
     let count = list.count
     let world = context.world
-    let chosen = cursor.flatMap { _ in eventUnderCursor(in: context) }
-    let newest = chosen.map { min(count - 1, max(list.place(of: $0) + rows / 2, rows - 1)) } ?? count - 1
-    let lines = newest < 0 ? [] : (max(0, newest - rows + 1)...newest).map { world.traceLine(list[$0]) }
+    let selected = cursor.flatMap { _ in eventUnderCursor(in: context) }
+    let lastRow = selected.map { min(count - 1, max(list.place(of: $0) + rows / 2, rows - 1)) } ?? count - 1
+    let lines = lastRow < 0 ? [] : (max(0, lastRow - rows + 1)...lastRow).map { world.traceLine(list[$0]) }
     var pane = EventsPane(
       lines, count: world.traceCount, roster: context.roster, theme: theme,
-      selected: isFocused ? chosen : nil,
+      selected: isFocused ? selected : nil,
       viewpoint: context.viewpoint, isFocused: isFocused)
-    pane.showsNow = filter == .all && (chosen == nil || newest == count - 1)
-    pane.isListed = chosen != nil
+    pane.showsNow = filter == .all && (selected == nil || lastRow == count - 1)
+    pane.isListed = selected != nil
     pane.own = context.localClock
     if filter != .all {
-      let counted = "\(count)\(scan.isComplete ? "" : "+")"
-      pane.counted = context.viewpoint == nil ? "\(counted) of \(world.traceCount)" : counted
+      let matchCount = "\(count)\(scan.isComplete ? "" : "+")"
+      pane.counted = context.viewpoint == nil ? "\(matchCount) of \(world.traceCount)" : matchCount
       pane.note = "filter \(filter.words)"
     } else if isFocused {
       pane.note = "enter jump there · / find · F kind · S node"
@@ -150,7 +153,8 @@ struct EventsPanel: Panel {
     let row = list.place(of: current)
     let next = (row + step).clamped(toLast: list.count - 1)
     cursor = list[next]
-    let prefix = next != row ? "" : step < 0 ? "First: " : "Last: "
+    let boundary = step < 0 ? "First: " : "Last: "
+    let prefix = next == row ? boundary : ""
     return [.pause, .say(prefix + sentence(for: list[next], in: context), hint: StatusHint.goesThere)]
   }
 

@@ -21,10 +21,11 @@ package struct Explanation: Equatable, Sendable {
 ///
 /// It reveals nothing that the context's viewpoint couldn't know.
 package struct Explainer {
-  /// The most events that are scanned for a send or a handler.
+  /// The maximum number of events to scan when looking for a send or a handler.
   private static let scanLimit = 200_000
 
   private let context: ViewContext
+
   private var session: Session { context.session }
   private var world: any World { context.world }
   private var roster: Roster { context.roster }
@@ -45,11 +46,12 @@ package struct Explainer {
     }
   }
 
+  /// The answer to a question about something that the viewpoint can't see.
   private var unknowable: Explanation {
     Explanation(sentence: "\(viewpoint.map(roster.name) ?? "It") can't know that. Press V to exit.")
   }
 
-  /// Searches back for the last change to a value. This can be slow, so it reports context.progress.
+  /// Searches backward for the last change to a value. This can be slow, so it reports its progress.
   private func lastChange(of observed: ObservedValue, in session: Session) -> Change? {
     context.progress.begin("Looking for the cause")
     return session.lastChange(of: observed) { context.progress.report($0) }
@@ -78,7 +80,7 @@ package struct Explainer {
     let time = clock(context.localTime(change.instant))
     // For a whole node, the cause comes first, because the list of changes can be long.
     let sentence =
-      if case .node(let was, let old) = change.old, case .node(was, let new) = change.new {
+      if case .node(let condition, let old) = change.old, case .node(condition, let new) = change.new {
         "\(roster.name(id)) last changed at \(time) s, \(cause(change)): \(Self.names(old, new))."
       } else {
         "\(subject(of: observed)) \(Self.became(change)) at \(time) s, \(cause(change))."
@@ -110,16 +112,16 @@ package struct Explainer {
   }
 
   private static func became(_ old: Value?, _ new: Value?) -> String {
-    let news = ValueDifference(of: new, after: old)
-    return news.isEmpty ? "became empty" : "\(news.isMore ? "got" : "became") \(news.text)"
+    let difference = ValueDifference(of: new, after: old)
+    return difference.isEmpty ? "became empty" : "\(difference.isMore ? "got" : "became") \(difference.text)"
   }
 
   /// Lists the fields that differ between two states of a node.
   private static func names(_ old: [Field], _ new: [Field]) -> String {
     let changed = new.filter { !old.contains($0) }.map { field in
-      let news = ValueDifference(of: field.value, after: old.first { $0.name == field.name }?.value)
-      let verb = news.isMore ? "got" : "now"
-      return news.isEmpty ? "\(field.name) (now empty)" : "\(field.name) (\(verb) \(news.text))"
+      let difference = ValueDifference(of: field.value, after: old.first { $0.name == field.name }?.value)
+      let verb = difference.isMore ? "got" : "now"
+      return difference.isEmpty ? "\(field.name) (now empty)" : "\(field.name) (\(verb) \(difference.text))"
     }
     return changed.isEmpty ? "its memory" : changed.prefix(3).joined(separator: ", ")
   }
@@ -132,16 +134,16 @@ package struct Explainer {
         sentence: "\(name) corrected its own clock at \(clock(change.instant)) s.",
         origin: .instant(change.instant))
     }
-    let found = lastCommand { command in
+    let index = lastCommand { command in
       if case .fault(.clock(id, _, _)) = command { true } else { false }
     }
-    guard let found else {
+    guard let index else {
       return Explanation(sentence: "Nothing has changed \(name)'s clock, so it shows the true time.")
     }
-    let line = world.traceLine(found)
+    let line = world.traceLine(index)
     return Explanation(
       sentence: "\(name)'s clock was set at \(clock(line.time)) s, by the command \(line.text).",
-      origin: .event(found))
+      origin: .event(index))
   }
 
   /// Returns the trace index of the last matching command that wasn't refused.
@@ -162,46 +164,48 @@ package struct Explainer {
     guard let change = lastChange(of: .link(from: link.from, to: link.to), in: session) else {
       return Explanation(sentence: "\(name) hasn't changed since the start of the run.")
     }
-    let isUsual = !world.link(from: link.from, to: link.to).isUnusual
+    let isNormal = !world.link(from: link.from, to: link.to).isUnusual
     return Explanation(
       sentence:
-        "\(name) \(isUsual ? "went back to normal at" : "last changed at") \(clock(change.instant)) s, "
+        "\(name) \(isNormal ? "went back to normal at" : "last changed at") \(clock(change.instant)) s, "
         + "\(cause(change)).",
       origin: .init(event: change.record, at: change.instant))
   }
 
   private func explain(_ name: MessageName) -> Explanation {
-    guard let flight = world.flights.first(where: { $0.name == name }) else {
+    guard let message = world.flights.first(where: { $0.name == name }) else {
       return Explanation(sentence: "That message is no longer in flight.")
     }
-    let what = context.text.print(name)
-    if flight.isHeld, let hold = lastCommand({ $0 == .fault(.hold(name)) }) {
+    let label = context.text.print(name)
+    if message.isHeld, let hold = lastCommand({ $0 == .fault(.hold(name)) }) {
       let time = clock(world.traceLine(hold).time)
       return Explanation(
-        sentence: "\(what) has been held since \(time) s. Press o to release it.", origin: .event(hold))
+        sentence: "\(label) has been held since \(time) s. Press o to release it.", origin: .event(hold))
     }
-    if flight.isReady {
-      let set = lastCommand { $0 == .set(parameter: "scheduling", to: .text("manual")) }
-      let since = set.map { " since \(clock(world.traceLine($0).time)) s" } ?? ""
+    if message.isReady {
+      let command = lastCommand { $0 == .set(parameter: "scheduling", to: .text("manual")) }
+      let since = command.map { " since \(clock(world.traceLine($0).time)) s" } ?? ""
       return Explanation(
-        sentence: "\(what) is ready, but delivery has been manual\(since). Press Enter to deliver it.",
-        origin: set.map { .event($0) } ?? .instant(flight.sent))
+        sentence: "\(label) is ready, but delivery has been manual\(since). Press Enter to deliver it.",
+        origin: command.map { .event($0) } ?? .instant(message.sent))
     }
-    if flight.isClogged {
-      let clogged = explain(Direction(name.from, name.to))
-      return Explanation(sentence: "\(what) is waiting: \(clogged.sentence)", origin: clogged.origin)
-    }
-    if name.copy != nil, let made = lastCommand({ $0 == .fault(.duplicate(name.original)) }) {
-      let time = clock(world.traceLine(made).time)
-      return Explanation(sentence: "\(what) was duplicated by a command at \(time) s.", origin: .event(made))
-    }
-    guard let send = sendEvent(of: name, from: flight.sent) else {
+    if message.isClogged {
+      let linkExplanation = explain(Direction(name.from, name.to))
       return Explanation(
-        sentence: "\(what) was sent at \(clock(flight.sent)) s.", origin: .instant(flight.sent))
+        sentence: "\(label) is waiting: \(linkExplanation.sentence)", origin: linkExplanation.origin)
     }
-    let who = roster.name(name.from)
+    if name.copy != nil, let command = lastCommand({ $0 == .fault(.duplicate(name.original)) }) {
+      let time = clock(world.traceLine(command).time)
+      return Explanation(
+        sentence: "\(label) was duplicated by a command at \(time) s.", origin: .event(command))
+    }
+    guard let send = sendEvent(of: name, from: message.sent) else {
+      return Explanation(
+        sentence: "\(label) was sent at \(clock(message.sent)) s.", origin: .instant(message.sent))
+    }
+    let sender = roster.name(name.from)
     return Explanation(
-      sentence: "\(what) was sent at \(clock(flight.sent)) s, \(handlerCause(of: send) ?? "by \(who)").",
+      sentence: "\(label) was sent at \(clock(message.sent)) s, \(handlerCause(of: send) ?? "by \(sender)").",
       origin: .event(send))
   }
 
@@ -221,61 +225,61 @@ package struct Explainer {
 
   package func explain(_ event: TraceEvent) -> Explanation {
     if let viewpoint, event.node != viewpoint { return unknowable }
-    let what = world.traceLine(event.index).sentence
+    let summary = world.traceLine(event.index).sentence
     switch event.kind {
     case .send:
       guard let handler = handler(of: event.index) else { break }
-      return Explanation(sentence: "\(what) That happened \(cause(at: handler)).", origin: .event(handler))
+      return Explanation(sentence: "\(summary) That happened \(cause(at: handler)).", origin: .event(handler))
     case .receive:
       // A node can't know why a message was sent to it.
       guard viewpoint == nil, let name = event.message?.original else { break }
       let first = max(0, event.index - Self.scanLimit)
       for index in stride(from: event.index - 1, through: first, by: -1) {
-        let sent = world.traceEvent(index)
-        guard sent.kind == .send, sent.message == name else { continue }
-        let time = clock(sent.time)
+        let candidate = world.traceEvent(index)
+        guard candidate.kind == .send, candidate.message == name else { continue }
+        let time = clock(candidate.time)
         return Explanation(
-          sentence: "\(what) \(roster.name(name.from)) sent it at \(time) s.", origin: .event(index))
+          sentence: "\(summary) \(roster.name(name.from)) sent it at \(time) s.", origin: .event(index))
       }
-    case .timer: return explainTimer(event, what)
-    case .lost: return explainLoss(event, what)
+    case .timer: return explainTimer(event, summary)
+    case .lost: return explainLoss(event, summary)
     default: break
     }
-    return Explanation(sentence: "\(what) Nothing in the run caused it: it came from outside.")
+    return Explanation(sentence: "\(summary) Nothing in the run caused it: it came from outside.")
   }
 
   /// Finds the event that set a timer.
-  private func explainTimer(_ event: TraceEvent, _ what: String) -> Explanation {
+  private func explainTimer(_ event: TraceEvent, _ summary: String) -> Explanation {
     guard let node = event.node, case .timer(let name) = world.traceLine(event.index).content else {
-      return Explanation(sentence: what)
+      return Explanation(sentence: summary)
     }
     // Rewind to just before the timer fired.
     var past = session
     past.seek(toRecord: event.index)
     _ = past.stepBack()
-    guard let set = lastChange(of: .timer(node, name), in: past) else {
-      return Explanation(sentence: "\(what) It was set at the start.")
+    guard let change = lastChange(of: .timer(node, name), in: past) else {
+      return Explanation(sentence: "\(summary) It was set at the start.")
     }
     return Explanation(
-      sentence: "\(what) It was set at \(clock(context.localTime(set.instant))) s, \(cause(set)).",
-      origin: .init(event: set.record, at: set.instant))
+      sentence: "\(summary) It was set at \(clock(context.localTime(change.instant))) s, \(cause(change)).",
+      origin: .init(event: change.record, at: change.instant))
   }
 
   /// Finds the fault that stopped a message.
-  private func explainLoss(_ event: TraceEvent, _ what: String) -> Explanation {
-    guard let message = event.message else { return Explanation(sentence: what) }
+  private func explainLoss(_ event: TraceEvent, _ summary: String) -> Explanation {
+    guard let message = event.message else { return Explanation(sentence: summary) }
     let observed: ObservedValue
     switch world.traceLine(event.index).loss {
     case .partition, .cut, .kindCut: observed = .link(from: message.from, to: message.to)
     case .receiverDown, .receiverCrashed: observed = .condition(message.to)
-    case .chance: return Explanation(sentence: "\(what) The link drops some messages at random.")
-    case .dropped, .damaged, nil: return Explanation(sentence: what)
+    case .chance: return Explanation(sentence: "\(summary) The link drops some messages at random.")
+    case .dropped, .damaged, nil: return Explanation(sentence: summary)
     }
     var past = session
     past.seek(toRecord: event.index)
-    guard let change = lastChange(of: observed, in: past) else { return Explanation(sentence: what) }
+    guard let change = lastChange(of: observed, in: past) else { return Explanation(sentence: summary) }
     return Explanation(
-      sentence: "\(what) That's been the case since \(clock(change.instant)) s, \(cause(change)).",
+      sentence: "\(summary) That's been the case since \(clock(change.instant)) s, \(cause(change)).",
       origin: .init(event: change.record, at: change.instant))
   }
 
@@ -290,25 +294,25 @@ package struct Explainer {
     let landmark = world.landmarkCount > 0 ? world.landmark(world.landmarkCount - 1) : nil
     if world.epochCount > 1 {
       let epoch = world.epochChange(world.epochCount - 1)
-      if landmark.map({ world.traceEvent($0).time <= epoch.instant }) ?? true { return explain(epoch) }
+      guard let landmark, world.traceEvent(landmark).time > epoch.instant else { return explain(epoch) }
     }
     guard let landmark else {
       return Explanation(sentence: "No markers so far. Press ] to jump to the next one.")
     }
     let line = world.traceLine(landmark)
-    let what = line.kind == .command ? "the command \(line.text), issued from outside" : line.words
+    let summary = line.kind == .command ? "the command \(line.text), issued from outside" : line.words
     return Explanation(
-      sentence: "The marker at \(clock(line.time)) s is \(what).", origin: .event(landmark))
+      sentence: "The marker at \(clock(line.time)) s is \(summary).", origin: .event(landmark))
   }
 
   private func explain(_ epoch: EpochChange) -> Explanation {
     let name = (world.schema.description.epoch ?? "epoch").capitalisedFirst
-    let began = "\(name) \(epoch.epoch) began at \(clock(epoch.instant)) s"
+    let prefix = "\(name) \(epoch.epoch) began at \(clock(epoch.instant)) s"
     guard let record = startingEvent(of: epoch) else {
-      return Explanation(sentence: "\(began).", origin: .instant(epoch.instant))
+      return Explanation(sentence: "\(prefix).", origin: .instant(epoch.instant))
     }
-    let who = world.traceEvent(record).node.map { " on \(roster.name($0))" } ?? ""
-    return Explanation(sentence: "\(began)\(who), \(cause(at: record)).", origin: .event(record))
+    let location = world.traceEvent(record).node.map { " on \(roster.name($0))" } ?? ""
+    return Explanation(sentence: "\(prefix)\(location), \(cause(at: record)).", origin: .event(record))
   }
 
   /// Returns the trace index of the event that started an epoch, which may be one of several at that time.
@@ -349,10 +353,10 @@ package struct Explainer {
   private func handler(of send: Int) -> Int? {
     let event = world.traceEvent(send)
     for index in stride(from: send - 1, through: max(0, send - Self.scanLimit), by: -1) {
-      let before = world.traceEvent(index)
-      if before.time < event.time { return nil }
-      switch before.kind {
-      case .boot, .receive, .timer: if before.node == event.node { return index }
+      let candidate = world.traceEvent(index)
+      if candidate.time < event.time { return nil }
+      switch candidate.kind {
+      case .boot, .receive, .timer: if candidate.node == event.node { return index }
       case .serve: return index
       default: break
       }

@@ -16,14 +16,14 @@ package struct GoalExplainer {
 
   /// Returns a shorter explanation, for a list of all parts.
   package func summary(of part: PartChanges) -> String {
-    if let asked = part.asked { return "checks \(words(asked))" }
+    if let runs = part.asked { return "checks \(words(runs))" }
     guard let last = part.last else { return part.holds ? "since the start" : "not yet" }
     return "\(last.holds ? "since" : "false since") \(clock(last.instant)) s, \(cause(last))"
   }
 
   private func sentence(_ part: PartChanges) -> String {
-    if let asked = part.asked {
-      return "\(part.holds ? "holds" : "does not hold"): it checks \(words(asked)), not this one."
+    if let runs = part.asked {
+      return "\(part.holds ? "holds" : "does not hold"): it checks \(words(runs)), not this one."
     }
     guard let last = part.last, let first = part.first else {
       return part.holds ? "has held since the start." : "has not held so far."
@@ -33,8 +33,8 @@ package struct GoalExplainer {
     return (last.holds ? "has held since \(time)" : "stopped holding at \(time)") + earlier
   }
 
-  private func words(_ asked: PartChanges.AskedRuns) -> String {
-    switch asked {
+  private func words(_ runs: PartChanges.AskedRuns) -> String {
+    switch runs {
     case .run(let name): "the run \(name)"
     case .bookmarks: "the bookmarked runs"
     }

@@ -16,15 +16,18 @@ struct LastStep {
     let time = world.traceEvent(last).time
     var first = last
     while first > 0, last - first < Self.limit, Self.follows(first, in: world) {
-      let isPart = Self.follows(first - 1, in: world) || Self.begins(world.traceKind(first - 1))
-      guard isPart, world.traceEvent(first - 1).time == time else { break }
+      let isSameStep = Self.follows(first - 1, in: world) || Self.begins(world.traceKind(first - 1))
+      guard isSameStep, world.traceEvent(first - 1).time == time else { break }
       first -= 1
     }
     lines = (first...last).map(world.traceLine)
     roster = world.roster
   }
-  /// The most effects that are collected.
+
+  /// The maximum number of effects to collect.
   private static let limit = 200
+
+  /// Returns whether the record at a trace index is an effect of an earlier event.
   private static func follows(_ index: Int, in world: any World) -> Bool {
     switch world.traceKind(index) {
     case .send, .note, .outcome, .violation: return true
@@ -35,6 +38,7 @@ struct LastStep {
     default: return false
     }
   }
+
   private static func begins(_ kind: TraceView.Kind) -> Bool {
     switch kind {
     case .command, .boot, .receive, .serve, .timer: true
@@ -48,38 +52,38 @@ struct LastStep {
   ///
   /// - Parameter old: the node's state before the event, or nil to leave out the changes.
   func sentence(after old: Inspection?, in world: any World) -> String {
-    let head = lines[0]
+    let event = lines[0]
     let notes = lines.dropFirst().filter { $0.kind == .note }.map(\.words)
     let others = lines.dropFirst().filter { $0.kind == .outcome || $0.kind == .violation }
-    var sentences = [head.sentence]
-    if let node = head.node, !notes.isEmpty, head.kind != .note {
+    var sentences = [event.sentence]
+    if let node = event.node, !notes.isEmpty, event.kind != .note {
       sentences.append("\(roster.name(node)) \(notes.prefix(3).joined(separator: "; ")).")
-    } else if head.kind == .command, let reason = notes.first {
+    } else if event.kind == .command, let reason = notes.first {
       sentences.append(reason.capitalisedFirst + ".")
     }
-    if let news = news(since: old, in: world) { sentences.append(news) }
-    if let sent = sent(by: head) { sentences.append(sent) }
-    if let lost = lost() { sentences.append(lost) }
+    if let changes = news(since: old, in: world) { sentences.append(changes) }
+    if let sends = sent(by: event) { sentences.append(sends) }
+    if let losses = lost() { sentences.append(losses) }
     sentences += others.prefix(2).map(\.sentence)
     return sentences.joined(separator: " ")
   }
 
-  /// `Now role primary, epoch 2, cart=book in log.`: at most three fields that the event changed.
+  /// Describes up to three fields that the event changed: `Now role primary, epoch 2, cart=book in log.`
   private func news(since old: Inspection?, in world: any World) -> String? {
     guard let old, let node = lines[0].node, let new = world.node(node).inspection else { return nil }
     let changed = new.fields.compactMap { field -> String? in
       guard let before = old[field.name], before != field.value else { return nil }
-      let news = ValueDifference(of: field.value, after: before)
-      return news.isMore ? "\(news.text) in \(field.name)" : "\(field.name) \(news.text)"
+      let difference = ValueDifference(of: field.value, after: before)
+      return difference.isMore ? "\(difference.text) in \(field.name)" : "\(field.name) \(difference.text)"
     }
     return changed.isEmpty ? nil : "Now \(changed.prefix(3).joined(separator: ", "))."
   }
 
-  /// `It answers ack epoch=2.`, `It sends syncLog, heartbeat to n1, n3.`
-  private func sent(by head: TraceView) -> String? {
-    let sends = lines.dropFirst().filter { $0.kind == .send && $0.node == head.node && $0.other != nil }
-    guard let first = sends.first, let node = head.node else { return nil }
-    if sends.count == 1, head.kind == .receive, first.other == head.other {
+  /// Describes the messages that the event sent: `n2 sends syncLog, heartbeat to n1, n3.`
+  private func sent(by event: TraceView) -> String? {
+    let sends = lines.dropFirst().filter { $0.kind == .send && $0.node == event.node && $0.other != nil }
+    guard let first = sends.first, let node = event.node else { return nil }
+    if sends.count == 1, event.kind == .receive, first.other == event.other {
       return "\(roster.name(node)) replies \(first.words)."
     }
     var kinds: [String] = []
@@ -89,10 +93,11 @@ struct LastStep {
       if !kinds.contains(kind) { kinds.append(kind) }
       if let name = send.other.map(roster.name), !names.contains(name) { names.append(name) }
     }
-    let most = 4
-    let rest = names.count - most
-    let whom = names.prefix(most).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
-    return "\(roster.name(node)) sends \(kinds.joined(separator: ", ")) to \(whom)."
+    let maxNames = 4
+    let remaining = names.count - maxNames
+    let recipients =
+      names.prefix(maxNames).joined(separator: ", ") + (remaining > 0 ? " and \(remaining) more" : "")
+    return "\(roster.name(node)) sends \(kinds.joined(separator: ", ")) to \(recipients)."
   }
 
   /// Describes the messages that were lost as they were sent.
@@ -112,6 +117,7 @@ struct LastStep {
 struct ValueDifference {
   /// The new value, or for a list that grew, the added entries.
   let text: String
+  /// Whether the value is a list that was appended to.
   let isMore: Bool
 
   init(of new: Value?, after old: Value?) {
@@ -132,6 +138,8 @@ struct ValueDifference {
     }
     text = new.map(brief)?.cut(to: Self.limit) ?? ""
   }
+
+  /// The maximum width of a value, in columns.
   private static let limit = 40
 
   var isEmpty: Bool { text.isEmpty || text == "-" }

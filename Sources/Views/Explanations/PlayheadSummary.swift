@@ -6,6 +6,7 @@ import Wording
 package struct PlayheadSummary {
   private let context: ViewContext
   private let isBrief: Bool
+
   private var world: any World { context.world }
 
   /// - Parameter isBrief: leaves out an event's effects, for when every event is already being narrated.

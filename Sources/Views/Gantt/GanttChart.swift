@@ -2,25 +2,28 @@ import Engine
 import TUI
 import Wording
 
-/// The pieces of work in a table.
+/// The tasks in one of the system's tables, arranged in rows by worker.
 ///
-/// The table has the columns `begin` and `end`, which is nil while the work goes on. Its first column says
-/// who does it, and its second one what it is called. If there is a column `state`, each of its words has a
-/// sign that fills the bars, so that they can be told apart without colours.
+/// The table's first column is the worker, and its second is the task's name. It also needs `begin` and
+/// `end`, which is empty while the task runs. If there's a `state` column, each state gets its own fill
+/// character, so that the bars can be told apart without color.
 struct GanttChart {
+  /// One task, with its times in microseconds. `end` is nil while it's running.
   struct Piece {
     let name: String
     let begin: Int64
     let end: Int64?
-    /// The place of its word among those of `state`.
+    /// The index of the task's state among the values of the `state` column.
     let state: Int
   }
-  /// What one worker did, one piece after the other. Who does several things at once has several rows.
+
+  /// A sequence of one worker's tasks that don't overlap. A worker with concurrent tasks has several rows.
   struct Row {
     let name: String
     let isFirst: Bool
     var pieces: [Piece]
   }
+
   private(set) var rows: [Row] = []
   let title: String
   let now: Int64
@@ -31,84 +34,94 @@ struct GanttChart {
     title = table.name
     now = world.now.microseconds
     let state = table.index(of: "state")
-    if let state, case .symbol(let words) = table.fields[state].type { states = words } else { states = [] }
+    if let state, case .symbol(let names) = table.fields[state].type {
+      states = names
+    } else {
+      states = []
+    }
     guard let begin = table.index(of: "begin"), let end = table.index(of: "end") else { return }
     func time(_ value: Value) -> Int64? {
       if case .time(let time) = value { time.inMicroseconds } else { nil }
     }
-    var pieces: [(who: String, piece: Piece)] = []
+    var bars: [(worker: String, bar: Piece)] = []
     for row in world.rows(of: table.name) ?? [] {
       guard let begin = time(row[begin]) else { continue }
-      let word = state.map { RunGrid.cell(row[$0]) } ?? ""
-      let last = time(row[end])
-      let place = states.firstIndex(of: word) ?? (last == nil ? 1 : 0)
-      let piece = Piece(name: RunGrid.cell(row[1]), begin: begin, end: last, state: place)
-      pieces.append((RunGrid.cell(row[0]), piece))
+      let stateName = state.map { RunGrid.cell(row[$0]) } ?? ""
+      let endTime = time(row[end])
+      let stateIndex = states.firstIndex(of: stateName) ?? (endTime == nil ? 1 : 0)
+      let bar = Piece(name: RunGrid.cell(row[1]), begin: begin, end: endTime, state: stateIndex)
+      bars.append((RunGrid.cell(row[0]), bar))
     }
-    pieces.sort { $0.piece.begin < $1.piece.begin }
-    // Nodes stand in their order, and others in that of their first work.
-    let workers = pieces.map(\.who)
+    bars.sort { $0.bar.begin < $1.bar.begin }
+    // Nodes come first, in roster order. Other workers follow in the order of their first task.
+    let workers = bars.map(\.worker)
     let nodes = world.nodes.map(\.name).filter(workers.contains)
     var names: [String] = []
     for name in nodes + workers where !names.contains(name) { names.append(name) }
-    for name in names { add(pieces.filter { $0.who == name }.map(\.piece), of: name) }
+    for name in names { add(bars.filter { $0.worker == name }.map(\.bar), of: name) }
   }
-  private mutating func add(_ pieces: [Piece], of name: String) {
+
+  private mutating func add(_ bars: [Piece], of name: String) {
     let first = rows.count
-    for piece in pieces {
-      let free = rows.indices.dropFirst(first).first { row in
+    for bar in bars {
+      let freeRow = rows.indices.dropFirst(first).first { row in
         guard let last = rows[row].pieces.last else { return true }
-        return last.end.map { $0 <= piece.begin } ?? false
+        guard let end = last.end else { return false }
+        return end <= bar.begin
       }
-      if let free {
-        rows[free].pieces.append(piece)
+      if let freeRow {
+        rows[freeRow].pieces.append(bar)
       } else {
-        rows.append(Row(name: name, isFirst: rows.count == first, pieces: [piece]))
+        rows.append(Row(name: name, isFirst: rows.count == first, pieces: [bar]))
       }
     }
   }
-  /// `█ done ░ runs`: the states that occur.
+
+  /// A legend for the states that occur, such as `█ done ░ runs`.
   var legend: String {
-    let seen = Set(rows.flatMap(\.pieces).map(\.state))
-    return states.enumerated().filter { seen.contains($0.offset) }
+    let usedStates = Set(rows.flatMap(\.pieces).map(\.state))
+    return states.enumerated().filter { usedStates.contains($0.offset) }
       .map { "\(Self.signs[$0.offset % Self.signs.count]) \($0.element)" }.joined(separator: " ")
   }
-  /// The length of a usual piece.
+
+  /// The median duration of the tasks, in microseconds.
   fileprivate var usual: Int64 {
-    let lengths = rows.flatMap(\.pieces).map { ($0.end ?? now) - $0.begin }.sorted()
-    return lengths.isEmpty ? 0 : lengths[lengths.count / 2]
+    let durations = rows.flatMap(\.pieces).map { ($0.end ?? now) - $0.begin }.sorted()
+    return durations.isEmpty ? 0 : durations[durations.count / 2]
   }
 }
 
-/// Where a time has its place in a chart.
+/// Maps times to the columns of a Gantt chart, and draws its bars and axis.
 struct GanttScale {
   private let start: Int
   private let end: Int
   private let now: Int64
-  /// The time at the first column, and that of one column, in microseconds.
+  /// The time at the first visible column, in microseconds.
   private let first: Int64
+  /// The duration of one column, in microseconds.
   private let column: Int64
-  /// How many columns have no room.
+  /// The number of columns that don't fit.
   let hidden: Int
 
-  init(_ chart: GanttChart, in room: Rect, offset: Int) {
-    start = room.x + 3 + (chart.rows.map(\.name.columns).max() ?? 0)
-    end = max(start + 1, room.maxX - 1)
+  init(_ chart: GanttChart, in area: Rect, offset: Int) {
+    start = area.x + 3 + (chart.rows.map(\.name.columns).max() ?? 0)
+    end = max(start + 1, area.maxX - 1)
     now = chart.now
     let width = Int64(end - start)
-    // The time of the whole chart grows in steps, so that the bars do not move all the time.
+    // Grow the time span in steps, so that the bars don't shift on every frame.
     var unit: Int64 = 10_000_000
     while chart.now > unit * 10 { unit *= 10 }
-    let whole = max(unit, (chart.now + unit / 2 - 1) / (unit / 2) * (unit / 2))
-    // A usual piece keeps three columns for its name, or a bit more, as not all begin with a column. What has
-    // no room then is scrolled to.
-    column = max(1, min((whole + width - 1) / width, max(chart.usual * 10 / 31, 100_000)))
+    let span = max(unit, (chart.now + unit / 2 - 1) / (unit / 2) * (unit / 2))
+    // Give the median task slightly more than three columns, so that its name fits however it's aligned. If
+    // the chart is then too wide, it scrolls.
+    column = max(1, min((span + width - 1) / width, max(chart.usual * 10 / 31, 100_000)))
     hidden = max(0, Int(chart.now / column) + 1 - Int(width))
     first = Int64(max(0, hidden - offset)) * column
   }
+
   private func place(_ time: Int64) -> Int { start + Int((time - first) / column) }
 
-  /// Writes times into the lower edge of the frame.
+  /// Draws the time labels on the bottom border.
   func drawAxis(on canvas: inout Canvas, y: Int, _ theme: Theme) {
     let second: Int64 = 1_000_000
     let steps: [Int64] = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000]
@@ -120,19 +133,19 @@ struct GanttScale {
     }
   }
 
-  func draw(_ piece: GanttChart.Piece, on canvas: inout Canvas, y: Int, isTimed: Bool, _ theme: Theme) {
-    let last = min(end, piece.end.map(place) ?? place(now) + 1)
-    let x = max(start, place(piece.begin))
+  func draw(_ bar: GanttChart.Piece, on canvas: inout Canvas, y: Int, isTimed: Bool, _ theme: Theme) {
+    let last = min(end, bar.end.map(place) ?? place(now) + 1)
+    let x = max(start, place(bar.begin))
     guard last > start, x < end else { return }
     let width = max(1, last - x)
-    let name = piece.name.columns <= width ? piece.name : ""
+    let name = bar.name.columns <= width ? bar.name : ""
     let roles: [Role] = [.good, .waiting, .accent, .bad]
-    let sign = GanttChart.signs[piece.state % GanttChart.signs.count]
-    let rest = String(repeating: Character(sign), count: width - name.columns)
+    let symbol = GanttChart.signs[bar.state % GanttChart.signs.count]
+    let fill = String(repeating: Character(symbol), count: width - name.columns)
     canvas.write(
-      [Span(name, Style(attributes: .bold)), Span(rest, theme.style(roles[piece.state % roles.count]))],
+      [Span(name, Style(attributes: .bold)), Span(fill, theme.style(roles[bar.state % roles.count]))],
       at: Point(x, y), width: width)
-    let time = seconds(.microseconds((piece.end ?? now) - piece.begin))
+    let time = seconds(.microseconds((bar.end ?? now) - bar.begin))
     if isTimed, time.columns < width {
       canvas.write(time, at: Point(x, y + 1), style: theme.style(.muted))
     }

@@ -39,35 +39,39 @@ struct GanttPanel: Panel {
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
     guard !rect.isEmpty else { return }
     let theme = frame.theme
-    let room = rect.inset(by: 1)
+    let inside = rect.inset(by: 1)
     let isFocused = self.isFocused(in: context)
-    let known = chart(in: context)
-    guard let chart = known, !chart.rows.isEmpty else {
-      theme.frame(known?.title ?? "Gantt", isFocused: isFocused).draw(
+    let chart = chart(in: context)
+    guard let chart, !chart.rows.isEmpty else {
+      theme.frame(chart?.title ?? "Gantt", isFocused: isFocused).draw(
         on: &canvas, in: rect, glyphs: theme.glyphs)
-      let words = "No work has started yet."
-      canvas.clipped(to: room) { $0.write(words.fitted(to: room.width - 2), at: Point(room.x + 1, room.y)) }
-      return theme.settle(&canvas, in: rect)
+      let message = "No work has started yet."
+      canvas.clipped(to: inside) {
+        $0.write(message.fitted(to: inside.width - 2), at: Point(inside.x + 1, inside.y))
+      }
+      theme.settle(&canvas, in: rect)
+      return
     }
     theme.frame(chart.title, right: chart.legend, isFocused: isFocused)
       .draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-    let scale = GanttScale(chart, in: room, offset: offset)
+    let scale = GanttScale(chart, in: inside, offset: offset)
     let count = chart.rows.count
     canvas.clipped(to: rect) { canvas in scale.drawAxis(on: &canvas, y: rect.maxY - 1, theme) }
-    canvas.clipped(to: room) { canvas in
-      // Where there is room, the time that each piece took stands below it.
-      let step = min(3, max(1, (room.height + 1) / count))
-      let isTimed = step * count <= room.height && step > 1
-      for (place, row) in chart.rows.dropFirst(top.clamped(toLast: count - room.height)).enumerated() {
-        let y = room.y + place * step
+    canvas.clipped(to: inside) { canvas in
+      // If there's space, show each task's duration below its bar.
+      let rowHeight = min(3, max(1, (inside.height + 1) / count))
+      let showsDuration = rowHeight * count <= inside.height && rowHeight > 1
+      for (index, row) in chart.rows.dropFirst(top.clamped(toLast: count - inside.height)).enumerated() {
+        let y = inside.y + index * rowHeight
         let node = frame.scene.nodes.first { $0.name == row.name }
         let isDown = node?.condition == .down
         let isSelected = node != nil && node?.id == context.selectedNode
-        let style = theme.style(isSelected ? .selection : isDown ? .bad : .text)
+        let role: Role = isDown ? .bad : .text
+        let style = theme.style(isSelected ? .selection : role)
         if row.isFirst {
-          canvas.write(row.name + (isDown ? "×" : ""), at: Point(room.x + 1, y), style: style)
+          canvas.write(row.name + (isDown ? "×" : ""), at: Point(inside.x + 1, y), style: style)
         }
-        for piece in row.pieces { scale.draw(piece, on: &canvas, y: y, isTimed: isTimed, theme) }
+        for bar in row.pieces { scale.draw(bar, on: &canvas, y: y, isTimed: showsDuration, theme) }
       }
     }
     theme.settle(&canvas, in: rect)

@@ -3,40 +3,47 @@ import Engine
 import Sessions
 import Wording
 
-/// What a checker says of the clients' operations, key by key, followed from frame to frame.
+/// Checks the client history for linearizability, one key at a time, and keeps up as the run advances.
 package struct HistoryChecks: Sendable {
+  /// The evidence that the operations on one key aren't linearizable.
   package struct Broken: Sendable {
     package let key: String
     package let sentence: String
-    /// The number of the operation that no order has room for, and of those that leave it no room.
+    /// The number of the operation that fits no valid order.
     package let stuck: Int
+    /// The numbers of the operations that it conflicts with.
     package let others: [Int]
-    /// The numbers of the longest order that is possible.
+    /// The operation numbers in the longest valid order.
     let order: [Int]
   }
-  /// What is known at one moment of the run.
+
+  /// The state of the checks at one moment of the run.
   private struct State: Sendable {
-    /// The number of trace records at that moment, and of the operations that had begun.
+    /// The length of the trace at that moment.
     var traceCount = 0
+    /// The number of operations that had been invoked.
     var seen = 0
-    /// In the order of the first operation on each key.
+    /// One checker per key, in order of first use.
     var watches: [OnlineChecker] = []
     var broken: Broken?
   }
+
   private var state = State()
-  /// Earlier moments, oldest first. A step back goes on from the nearest, since the way to it can be long.
+  /// Saved states, oldest first. After a rewind, checking resumes from the nearest one instead of starting
+  /// over.
   private var earlier: [State] = []
   private var hasOrderedReads = true
-  /// The run that was followed: by this, another run is known.
+  /// The session's generation at the last update. If it changes, the saved states are stale.
   private var generation = -1
 
   package init() {}
 
-  /// The first key whose operations have no order, and why.
+  /// The first violation that was found, if any.
   package var broken: Broken? { state.broken }
+
   var watches: [OnlineChecker] { state.watches }
 
-  /// Looks at what is new; all anew where the world is another run.
+  /// Checks any new operations, or starts over if the session has switched to a different run.
   package mutating func follow(_ session: Session) {
     let world = session.world
     if session.generation != generation { self = HistoryChecks() }
@@ -52,7 +59,7 @@ package struct HistoryChecks: Sendable {
       return
     }
     while state.seen < operations.count {
-      // Up to just behind the beginning of the next operation.
+      // Advance to just after the next operation's invocation.
       let end = operations[state.seen].begun + 1
       follow(operations, upTo: end, in: world)
       state.traceCount = end
@@ -76,33 +83,36 @@ package struct HistoryChecks: Sendable {
     for index in watches.indices { state.watches[index].follow(operations, upTo: end) }
   }
 
-  /// The newest moments are kept one by one, older ones further and further apart.
+  /// Saves the current state. When there are too many, it drops every other one from the older half.
   private mutating func keepState() {
     earlier.append(state)
     guard earlier.count > Self.mostStates else { return }
     let half = earlier.count / 2
     earlier = stride(from: 0, to: half, by: 2).map { earlier[$0] } + earlier[half...]
   }
+
   private static var mostStates: Int { 32 }
 
-  /// More than that nobody tells apart on a screen.
+  /// Longer histories aren't checked, because they'd be unreadable on screen.
   private static var mostOperations: Int { 2_000 }
-  /// Of such reads the store promises no order, so that there is none to hold them against.
+
+  /// The verdict for a system that doesn't order its reads, so linearizability doesn't apply.
   private static var readingFreely: String { "no order guarantee" }
-  /// More keys than a screen has room for are not followed.
+
+  /// Keys beyond this number aren't checked, because they wouldn't fit on screen.
   private static var mostKeys: Int { 64 }
 
   private static func explain(_ key: String, _ world: any World) -> Broken? {
-    let about = world.history.filter { $0.effect != .none && $0.key == key }
-    let (_, report) = Linearizability.check(about, of: world, within: Bounds(steps: 200_000))
+    let operations = world.history.filter { $0.effect != .none && $0.key == key }
+    let (_, report) = Linearizability.check(operations, of: world, within: Bounds(steps: 200_000))
     guard let finding = report.findings.first, let linearization = finding.linearization else { return nil }
     return Broken(
-      key: key, sentence: finding.sentence, stuck: about[linearization.stuck].number,
-      others: finding.calls.filter { $0 != linearization.stuck }.map { about[$0].number },
-      order: linearization.order.map { about[$0.call].number })
+      key: key, sentence: finding.sentence, stuck: operations[linearization.stuck].number,
+      others: finding.calls.filter { $0 != linearization.stuck }.map { operations[$0].number },
+      order: linearization.order.map { operations[$0.call].number })
   }
 
-  /// `linearizable so far`, for the frame of the history.
+  /// A short verdict for the panel's border, such as `linearizable so far`.
   package var verdict: String {
     if isViolated { return "not linearizable" }
     if state.seen > Self.mostOperations { return "too many to check" }
@@ -110,5 +120,6 @@ package struct HistoryChecks: Sendable {
     if !hasOrderedReads { return Self.readingFreely }
     return watches.isEmpty ? "" : "linearizable so far"
   }
+
   package var isViolated: Bool { watches.contains { $0.verdict == .notOk } }
 }

@@ -53,7 +53,7 @@ struct HistoryPanel: Panel {
     return pane
   }
 
-  /// Returns what an empty history suggests doing.
+  /// Returns the hint that's shown while the history is empty.
   private func invitation(in context: ViewContext) -> String {
     if context.isBeforeRun { return "Press Space to play." }
     let isWatching = context.lesson?.stage == .open && context.lesson?.runEnd != nil
@@ -80,11 +80,11 @@ struct HistoryPanel: Panel {
   }
 
   func describe(in context: ViewContext) -> [String] {
-    var out = operationLines(in: context)
+    var lines = operationLines(in: context)
     let verdict = verdict(in: context)
-    if !verdict.isEmpty { out.append("Client history: \(verdict).") }
-    if let broken = broken(in: context) { out.append(broken.sentence) }
-    return out
+    if !verdict.isEmpty { lines.append("Client history: \(verdict).") }
+    if let counterexample = broken(in: context) { lines.append(counterexample.sentence) }
+    return lines
   }
 
   private func operationLines(in context: ViewContext) -> [String] {
@@ -92,11 +92,11 @@ struct HistoryPanel: Panel {
     let roster = context.roster
     return context.history.suffix(8).map { operation in
       let letter = order?.steps[operation.number].map { "\($0.letter): " } ?? ""
-      let words = letter + operation.words.map(\.text).joined(separator: " ")
-      let asked = "\(roster.name(operation.client)) sent at \(clock(operation.invoked))s: \(words)"
-      guard let returned = operation.returned else { return "\(asked); no answer yet." }
+      let request = letter + operation.words.map(\.text).joined(separator: " ")
+      let prefix = "\(roster.name(operation.client)) sent at \(clock(operation.invoked))s: \(request)"
+      guard let returned = operation.returned else { return "\(prefix); no answer yet." }
       let value = operation.output.map { $0 == .none ? "" : " \(brief($0))" } ?? ""
-      return "\(asked); \(operation.status.text)\(value) after \(brief(returned - operation.invoked))."
+      return "\(prefix); \(operation.status.text)\(value) after \(brief(returned - operation.invoked))."
     }
   }
 
@@ -104,9 +104,9 @@ struct HistoryPanel: Panel {
 
   func status(in context: ViewContext) -> PanelStatus {
     var status = PanelStatus(isPinned: context.lesson?.layout.judge == .learner)
-    let isJudging = exercise.isActive(in: context)
-    status.handlesEnter = isJudging || operationUnderCursor(in: context) != nil
-    if isJudging {
+    let isOrdering = exercise.isActive(in: context)
+    status.handlesEnter = isOrdering || operationUnderCursor(in: context) != nil
+    if isOrdering {
       let keys = [
         ("up down", "choose"), ("enter", "next number"), ("!", "no fit"), ("z", "undo"), ("esc", "clear"),
       ]
@@ -147,7 +147,8 @@ struct HistoryPanel: Panel {
   private mutating func enter(in context: ViewContext) -> [Intent] {
     if let index = judgedIndex(in: context) {
       let order = exercise.order ?? []
-      return [.run(.order(.order(order.contains(index) ? order.filter { $0 != index } : order + [index])))]
+      let toggled = order.contains(index) ? order.filter { $0 != index } : order + [index]
+      return [.run(.order(.order(toggled)))]
     }
     if exercise.isActive(in: context) { return [.pause, moveCursor(by: 1, in: context)] }
     guard let index = operationUnderCursor(in: context).flatMap({ lastEvent(of: $0, in: context) }) else {
@@ -163,7 +164,7 @@ struct HistoryPanel: Panel {
     return context.canSee(operation.client) ? operation : nil
   }
 
-  /// Returns the cursor's index in `OrderJudge.operations` while the learner is ordering them.
+  /// Returns the cursor's index in `OrderChecker.operations` while the learner is ordering them.
   private func judgedIndex(in context: ViewContext) -> Int? {
     guard exercise.isActive(in: context), let number = operationUnderCursor(in: context)?.number else {
       return nil
@@ -173,13 +174,13 @@ struct HistoryPanel: Panel {
 
   /// Moves through the operations as they're listed: the one that breaks consistency first, then by age.
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> Intent {
-    let isJudging = exercise.isActive(in: context)
-    let stuck = broken(in: context)?.stuck
-    let numbers = context.history.filter { !isJudging || $0.canBeOrdered }.map(\.number)
+    let isOrdering = exercise.isActive(in: context)
+    let culprit = broken(in: context)?.stuck
+    let numbers = context.history.filter { !isOrdering || $0.canBeOrdered }.map(\.number)
     guard let newest = numbers.last else { return .say("No requests yet. Press i to send one.") }
-    let order = (stuck.map { [$0] } ?? []) + numbers.filter { $0 != stuck }
+    let order = (culprit.map { [$0] } ?? []) + numbers.filter { $0 != culprit }
     guard let current = operationUnderCursor(in: context).flatMap({ order.firstIndex(of: $0.number) }) else {
-      return .status(select(isJudging ? order[0] : stuck ?? newest, in: context))
+      return .status(select(isOrdering ? order[0] : (culprit ?? newest), in: context))
     }
     let next = (current + step).clamped(toLast: order.count - 1)
     var status = select(order[next], in: context)
@@ -202,20 +203,22 @@ struct HistoryPanel: Panel {
   private func sentence(_ operation: Operation, in context: ViewContext) -> String {
     let client = context.roster.name(operation.client)
     let node = context.roster.name(operation.node)
-    let asked = "\(client): \(operation.spoken), sent at \(clock(context.localTime(operation.invoked))) s"
-    guard let returned = operation.returned else { return asked + "; no answer yet." }
+    let prefix = "\(client): \(operation.spoken), sent at \(clock(context.localTime(operation.invoked))) s"
+    guard let returned = operation.returned else { return prefix + "; no answer yet." }
     let time = clock(context.localTime(returned))
     switch operation.status {
-    case .timeout: return asked + "; no answer, timed out at \(time) s."
-    case .unknown: return asked + "; outcome unknown at \(time) s."
-    default: return asked + ", \(operation.status.text) from \(node) at \(time) s."
+    case .timeout: return prefix + "; no answer, timed out at \(time) s."
+    case .unknown: return prefix + "; outcome unknown at \(time) s."
+    default: return prefix + ", \(operation.status.text) from \(node) at \(time) s."
     }
   }
 
   /// Returns why an operation fits no valid order, or nil if it does fit one.
   private func violation(of operation: Operation, in context: ViewContext) -> String? {
-    guard let broken = broken(in: context), broken.stuck == operation.number else { return nil }
-    return broken.sentence.capitalisedFirst + "."
+    guard let counterexample = broken(in: context), counterexample.stuck == operation.number else {
+      return nil
+    }
+    return counterexample.sentence.capitalisedFirst + "."
   }
 
   /// Returns the trace index at which an operation ended, or where it began if it's still pending.

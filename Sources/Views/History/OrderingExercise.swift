@@ -5,7 +5,7 @@ import Wording
 
 /// The learner's attempt to say in which order the client operations took effect.
 ///
-/// Operations are identified by their indices in `OrderJudge.operations`.
+/// Operations are identified by their indices in `OrderChecker.operations`.
 struct OrderingExercise: Sendable {
   /// The order so far, or nil if the learner hasn't started.
   private(set) var order: [Int]?
@@ -32,36 +32,39 @@ struct OrderingExercise: Sendable {
     return ShownOrder(order ?? [], by: OrderJudge(context.world), flawed: mistake)
   }
 
-  /// Takes a partial order, a complete one, or the claim that none exists. The last two are judged.
+  /// Submits a partial order, a complete order, or the claim that none exists. Only the last two are checked.
   mutating func submit(_ claim: GivenOrder, in context: ViewContext) -> [Intent] {
     guard context.viewpoint == nil else {
       return [.say("One node can't judge this. Press V to leave its view.")]
     }
-    let judge = OrderJudge(context.world)
-    let count = judge.operations.count
+    let checker = OrderJudge(context.world)
+    let count = checker.operations.count
     guard count > 0 else { return [.say("No reads or writes yet. Press i to send a request.")] }
     if case .order(let steps) = claim, let unknown = steps.first(where: { $0 >= count }) {
-      return [.say(Self.message(for: .unknown(unknown), judge))]
+      return [.say(Self.message(for: .unknown(unknown), checker))]
     }
     mistake = nil
     isSolved = false
     let reveal: [Intent] = context.rect == nil ? [.pause, .focus(.history)] : [.pause]
-    return reveal + evaluate(claim, judge)
+    return reveal + evaluate(claim, checker)
   }
 
-  private mutating func evaluate(_ claim: GivenOrder, _ judge: OrderJudge) -> [Intent] {
+  private mutating func evaluate(_ claim: GivenOrder, _ checker: OrderJudge) -> [Intent] {
     if case .order(let steps) = claim {
       order = steps
       if steps.isEmpty {
         return [.say("Which operation took effect first? Select it with the arrows and press Enter.")]
       }
-      let missing = judge.missing(in: steps)
-      if !missing.isEmpty { return Self.progress(steps, missing: missing, judge).map { [.say($0)] } ?? [] }
+      let missing = checker.missing(in: steps)
+      if !missing.isEmpty {
+        guard let message = Self.progress(steps, missing: missing, checker) else { return [] }
+        return [.say(message)]
+      }
     } else if order == nil {
       order = []
     }
-    if let flaw = judge.flaw(of: claim) {
-      let feedback = Intent.say(Self.message(for: flaw, judge))
+    if let flaw = checker.flaw(of: claim) {
+      let feedback = Intent.say(Self.message(for: flaw, checker))
       if case .unknown = flaw { return [feedback] }
       mistake = flaw.operation
       return [.note(.order(claim)), feedback]
@@ -75,25 +78,25 @@ struct OrderingExercise: Sendable {
   }
 
   /// Describes the last step of a partial order, and lists the operations that remain.
-  private static func progress(_ order: [Int], missing: [Int], _ judge: OrderJudge) -> String? {
-    guard let last = order.last, let value = judge.steps(of: order).values.last else { return nil }
+  private static func progress(_ order: [Int], missing: [Int], _ checker: OrderJudge) -> String? {
+    guard let last = order.last, let value = checker.steps(of: order).values.last else { return nil }
     let letters = missing.map(GivenOrder.letter)
-    let rest = letters.count == 1 ? "\(letters[0]) has" : "\(letters.joined(separator: ", ")) have"
-    let state = "\(judge.operations[last].key ?? "") is \(text(value))"
-    return "Step \(order.count) is \(GivenOrder.letter(last)), so \(state). \(rest) no number yet."
+    let remaining = letters.count == 1 ? "\(letters[0]) has" : "\(letters.joined(separator: ", ")) have"
+    let state = "\(checker.operations[last].key ?? "") is \(text(value))"
+    return "Step \(order.count) is \(GivenOrder.letter(last)), so \(state). \(remaining) no number yet."
   }
 
-  private static func message(for flaw: OrderJudge.Flaw, _ judge: OrderJudge) -> String {
+  private static func message(for flaw: OrderJudge.Flaw, _ checker: OrderJudge) -> String {
     let letter = GivenOrder.letter
     return switch flaw {
-    case .unknown: "The operations are labeled a to \(letter(judge.operations.count - 1)) here."
+    case .unknown: "The operations are labeled a to \(letter(checker.operations.count - 1)) here."
     case .refused(let index): "No: \(letter(index)) was refused, so it never took effect."
     case .missing(let index): "No: \(letter(index)) completed, so it took effect and needs a number."
     case .reversed(let first, let second):
       "No: \(letter(first)) finished before \(letter(second)) started, so \(letter(first)) took effect first."
     case .unread(let index, let value):
       "No: \(letter(index)) would read \(text(value)) there, but it got "
-        + "\(text(judge.operations[index].output ?? .none))."
+        + "\(text(checker.operations[index].output ?? .none))."
     case .possible: "No: there is a valid order for all the operations. Which one could go first?"
     case .stillImpossible(let index):
       "No: there's no valid order either way, with or without \(letter(index))."

@@ -2,29 +2,35 @@ import Checkers
 import Engine
 import Wording
 
-/// The order that the learner gives to the clients' operations, as the panel shows it.
+/// The learner's ordering of the client operations, prepared for display.
 package struct ShownOrder: Sendable {
-  /// What is known of an operation, by its number.
+  /// The annotations for one operation.
   package struct Step: Sendable {
     package var letter: String
-    /// Its place in the order, from 1, and what is true then, in words; nil while it has none.
+    /// The operation's 1-based position in the order, or nil if it hasn't been placed.
     var place: Int?
+    /// The key's value after this step, such as `then 2`, or nil if the operation hasn't been placed.
     var effect: String?
-    /// Whether the order is wrong here, and the learner has heard so.
+    /// Whether the learner has been told that the order goes wrong at this operation.
     var isFlawed = false
   }
+
+  /// The annotations, keyed by operation number.
   package private(set) var steps: [Int: Step] = [:]
 
-  /// - Parameter flawed: the operation to which the order was found to be wrong.
-  package init(_ order: [Int], by judge: OrderJudge, flawed: Int?) {
-    let values = judge.steps(of: order).values
-    for (index, operation) in judge.operations.enumerated() {
+  /// - Parameters:
+  ///   - order: indices into `checker.operations`, in the order that the learner gave.
+  ///   - mistake: the index of the operation at which the order was found to be wrong.
+  package init(_ order: [Int], by checker: OrderJudge, flawed: Int?) {
+    let values = checker.steps(of: order).values
+    for (index, operation) in checker.operations.enumerated() {
       var step = Step(letter: GivenOrder.letter(index), isFlawed: index == flawed)
-      if let place = order.firstIndex(of: index), values.indices.contains(place) {
-        let value = values[place] == .none ? "nothing" : brief(values[place])
-        let isUnlike = operation.effect == .read && operation.output.map { $0 != values[place] } ?? false
-        step.place = place + 1
-        step.effect = "\(isUnlike ? "would read" : "then") \(value)"
+      if let position = order.firstIndex(of: index), values.indices.contains(position) {
+        let value = values[position] == .none ? "nothing" : brief(values[position])
+        let isMismatch =
+          operation.effect == .read && operation.output != nil && operation.output != values[position]
+        step.place = position + 1
+        step.effect = "\(isMismatch ? "would read" : "then") \(value)"
       }
       steps[operation.number] = step
     }

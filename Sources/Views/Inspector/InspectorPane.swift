@@ -2,16 +2,16 @@ import Engine
 import TUI
 import Wording
 
-/// All there is to know of what is selected: a node, a message or a link. What does not fit is scrolled to.
+/// Draws the details of the selected node, message or link as a scrollable list.
 package struct InspectorPane: Pane {
   package var scene: Scene
   package var selection: Selection?
   package var theme: Theme
   package var viewpoint: NodeID?
   package var isFocused: Bool
-  /// What a scene does not have.
+  /// The information that isn't part of the scene.
   var details: InspectorDetails
-  /// The line that the keys are at, counted over those that say something.
+  /// The cursor's position, counting only selectable rows.
   package var cursor: Int
 
   package init(
@@ -27,10 +27,18 @@ package struct InspectorPane: Pane {
     details = InspectorDetails()
   }
 
-  /// A piece of a line of the panel, from a column on.
-  private struct Piece { var column: Int, text: String, style: Style }
-  /// A line of the panel, and which row it belongs to.
-  private struct Line { var row: Int, pieces: [Piece] }
+  /// A run of styled text that starts at a column.
+  private struct Piece {
+    var column: Int
+    var text: String
+    var style: Style
+  }
+
+  /// One line on screen, with the index of the row it came from. A row can wrap onto several lines.
+  private struct Line {
+    var row: Int
+    var pieces: [Piece]
+  }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
@@ -38,16 +46,18 @@ package struct InspectorPane: Pane {
       let note = isFocused && rect.width >= 34 ? "up down · y why" : ""
       let inside = theme.frame(content.title, right: content.badge, note: note, isFocused: isFocused).draw(
         on: &canvas, in: rect, glyphs: theme.glyphs)
-      let chosen = isFocused ? row(at: cursor, of: content.rows) : nil
-      // Without a cursor nothing is scrolled to: what lies below is not laid out.
+      let selectedRow = isFocused ? row(at: cursor, of: content.rows) : nil
+      // Without focus the list can't scroll, so lay out only what's visible.
       let lines = laid(content.rows, width: inside.width - 2, most: isFocused ? .max : inside.height + 1)
-      let top = top(lines, chosen: chosen, height: inside.height)
-      for (y, line) in lines.dropFirst(top).prefix(inside.height).enumerated() {
+      let firstLine = top(lines, chosen: selectedRow, height: inside.height)
+      for (y, line) in lines.dropFirst(firstLine).prefix(inside.height).enumerated() {
         draw(
           line, on: &canvas, at: Point(inside.x, inside.y + y), width: inside.width - 2,
-          isChosen: line.row == chosen)
+          isChosen: line.row == selectedRow)
       }
-      drawMore(on: &canvas, in: rect, inside, hasAbove: top > 0, hasBelow: lines.count > top + inside.height)
+      drawMore(
+        on: &canvas, in: rect, inside, hasAbove: firstLine > 0,
+        hasBelow: lines.count > firstLine + inside.height)
       theme.settle(&canvas, in: rect)
     }
   }
@@ -68,7 +78,8 @@ package struct InspectorPane: Pane {
     canvas[point] = Cell(theme.glyph(.selection), theme.style(.selection))
     canvas.rest(at: point)
   }
-  /// Signs in the frame that there is more above and below.
+
+  /// Draws arrows on the border if there's more content above or below.
   private func drawMore(
     on canvas: inout Canvas, in rect: Rect, _ inside: Rect, hasAbove: Bool, hasBelow: Bool
   ) {
@@ -76,21 +87,23 @@ package struct InspectorPane: Pane {
     if hasAbove { canvas[Point(rect.maxX - 1, inside.y)] = Cell("▲", theme.style(.accent)) }
     if hasBelow { canvas[Point(rect.maxX - 1, inside.maxY - 1)] = Cell("▼", theme.style(.accent)) }
   }
-  /// The first line that is seen: the chosen row is, with one more around it where there is room.
+
+  /// Returns the first visible line, scrolled to show the selected row and, if possible, the line after it.
   private func top(_ lines: [Line], chosen: Int?, height: Int) -> Int {
     guard let chosen, let first = lines.firstIndex(where: { $0.row == chosen }),
       let last = lines.lastIndex(where: { $0.row == chosen })
     else { return 0 }
-    let furthest = max(0, lines.count - height)
-    return min(furthest, max(0, min(first, max(0, last + 2 - height))))
+    let maxOffset = max(0, lines.count - height)
+    return min(maxOffset, max(0, min(first, max(0, last + 2 - height))))
   }
 
-  /// The lines of the rows, up to so many or a few more.
+  /// Wraps rows into lines, stopping after the row that reaches `maxLines`.
   private func laid(_ rows: [InspectorRow], width: Int, most: Int = .max) -> [Line] {
     var lines: [Line] = []
     for index in rows.indices where lines.count < most { lines += laid(rows[index], at: index, width: width) }
     return lines
   }
+
   private func laid(_ row: InspectorRow, at index: Int, width: Int) -> [Line] {
     let width = max(0, width)
     let indent = min(12, width / 3)
@@ -106,7 +119,7 @@ package struct InspectorPane: Pane {
       let piece = Piece(column: 0, text: text.fitted(to: width), style: theme.style(.accent))
       return [Line(row: index, pieces: [piece])]
     case .item(let text):
-      // Columns stay under each other where there is room for them.
+      // Wrapping collapses the padding between columns, so only wrap if the text doesn't fit.
       guard text.columns + 2 > width else {
         return [Line(row: index, pieces: [Piece(column: 2, text: text, style: .plain)])]
       }
@@ -116,18 +129,18 @@ package struct InspectorPane: Pane {
     case .pair(let name, let value, let style):
       var lines = flow(value, from: indent + 1, style).map { Line(row: index, pieces: [$0]) }
       if lines.isEmpty { lines = [Line(row: index, pieces: [])] }
-      let room = value.isEmpty ? width : indent
-      lines[0].pieces.insert(Piece(column: 0, text: name.fitted(to: room), style: muted), at: 0)
+      let nameWidth = value.isEmpty ? width : indent
+      lines[0].pieces.insert(Piece(column: 0, text: name.fitted(to: nameWidth), style: muted), at: 0)
       return lines
-    case .bar(let name, let share, let rest):
-      let length = max(0, width - indent - rest.columns - 2)
+    case .bar(let name, let fraction, let suffix):
+      let length = max(0, width - indent - suffix.columns - 2)
       return [
         Line(
           row: index,
           pieces: [
             Piece(column: 0, text: name.fitted(to: indent), style: muted),
-            Piece(column: indent + 1, text: bar(share, width: length), style: theme.style(.waiting)),
-            Piece(column: width - rest.columns, text: rest, style: .plain),
+            Piece(column: indent + 1, text: bar(fraction, width: length), style: theme.style(.waiting)),
+            Piece(column: width - suffix.columns, text: suffix, style: .plain),
           ])
       ]
     }
@@ -135,30 +148,32 @@ package struct InspectorPane: Pane {
 
   // MARK: The cursor
 
-  /// Which of the lines that the cursor can be at is drawn at a place.
+  /// Returns the cursor position of the row that's drawn at a point.
   func stop(at point: Point, in rect: Rect) -> Int? {
     let inside = rect.inset(by: 1)
     let rows = content.rows
     let lines = laid(rows, width: inside.width - 2)
-    let chosen = isFocused ? row(at: cursor, of: rows) : nil
-    let index = top(lines, chosen: chosen, height: inside.height) + point.y - inside.y
+    let selectedRow = isFocused ? row(at: cursor, of: rows) : nil
+    let index = top(lines, chosen: selectedRow, height: inside.height) + point.y - inside.y
     guard inside.contains(point), lines.indices.contains(index) else { return nil }
     return rows.indices.filter { rows[$0].isStop }.firstIndex(of: lines[index].row)
   }
 
   private func row(at cursor: Int, of rows: [InspectorRow]) -> Int? {
-    let stops = rows.indices.filter { rows[$0].isStop }
-    return stops.isEmpty ? nil : stops[min(max(0, cursor), stops.count - 1)]
+    let selectable = rows.indices.filter { rows[$0].isStop }
+    return selectable.isEmpty ? nil : selectable[min(max(0, cursor), selectable.count - 1)]
   }
-  /// How many lines the cursor can be at.
+
+  /// The number of selectable rows.
   var stopCount: Int { content.rows.count(where: \.isStop) }
-  /// What is under the cursor; nil where it is nothing of its own.
+
+  /// The subject of the row under the cursor, or nil if it has none.
   var subject: InspectorRow.Subject? {
     let rows = content.rows
     return row(at: cursor, of: rows).flatMap { rows[$0].subject }
   }
 
-  /// What the line under the cursor says, in words; nil where it says nothing of its own.
+  /// The text of the row under the cursor.
   var words: String? {
     let rows = content.rows
     return row(at: cursor, of: rows).flatMap { rows[$0].words }
@@ -166,24 +181,29 @@ package struct InspectorPane: Pane {
 
   // MARK: Content
 
-  /// The same in plain lines, for where nothing is drawn.
+  /// The content as lines of text, for plain mode.
   package var lines: [String] {
     let content = content
     let details = content.rows.compactMap { row -> String? in
       switch row.body {
       case .blank: nil
       case .heading(let text): "\(text):"
-      case .item(let words): "- \(words)"
+      case .item(let text): "- \(text)"
       default: row.words
       }
     }
     return [content.badge.isEmpty ? content.title : "\(content.title), \(content.badge)"] + details
   }
 
-  private struct Content { var title: String, badge: String, rows: [InspectorRow] }
+  private struct Content {
+    var title: String
+    var badge: String
+    var rows: [InspectorRow]
+  }
 
   private var content: Content { content(most: .max) }
-  /// - Parameter most: how many rows are of use; there may be more.
+
+  /// - Parameter maxRows: the number of rows that the caller needs. The result may have more.
   private func content(most: Int) -> Content {
     switch selection {
     case .node(let id):
@@ -202,13 +222,15 @@ package struct InspectorPane: Pane {
       return Content(title: way(direction), badge: "link", rows: rows(direction))
     case nil: break
     }
-    let words = "Nothing is selected. Press 1-9 for a node, m for a message, or K for a link."
-    return Content(title: "Inspector", badge: "", rows: [.init(.words(words, theme.style(.muted)))])
+    let hint = "Nothing is selected. Press 1-9 for a node, m for a message, or K for a link."
+    return Content(title: "Inspector", badge: "", rows: [.init(.words(hint, theme.style(.muted)))])
   }
+
   private func hidden(_ viewpoint: NodeID) -> [InspectorRow] {
-    let words = "\(scene.roster.name(viewpoint)) only knows what has reached it. Press V to leave its view."
-    return [.init(.words(words, theme.style(.muted)))]
+    let message = "\(scene.roster.name(viewpoint)) only knows what has reached it. Press V to leave its view."
+    return [.init(.words(message, theme.style(.muted)))]
   }
+
   private func badge(_ node: NodeView) -> String {
     switch node.condition {
     case .down: "DOWN"
@@ -216,7 +238,10 @@ package struct InspectorPane: Pane {
     case .up: node.inspection?.badge ?? (node.isClient ? "client" : "")
     }
   }
+
   private func state(_ message: MessageView) -> String {
-    message.isHeld ? "held" : message.isClogged ? "clogged" : message.isReady ? "ready" : "in flight"
+    if message.isHeld { return "held" }
+    if message.isClogged { return "clogged" }
+    return message.isReady ? "ready" : "in flight"
   }
 }

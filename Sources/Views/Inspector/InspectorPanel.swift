@@ -71,8 +71,11 @@ struct InspectorPanel: Panel {
 
   private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
     let scene = context.scene
-    if let rect = context.rect, let stop = pane(in: context, scene).stop(at: point, in: rect) { line = stop }
-    return pane(in: context, scene).words.map { [.say("\($0). Press y to see why.")] } ?? []
+    if let rect = context.rect, let position = pane(in: context, scene).stop(at: point, in: rect) {
+      line = position
+    }
+    guard let text = pane(in: context, scene).words else { return [] }
+    return [.say("\(text). Press y to see why.")]
   }
 
   private func explainLine(in context: ViewContext) -> [Intent]? {

@@ -2,55 +2,64 @@ import Engine
 import TUI
 import Wording
 
-/// What stands in the inspector in one or more lines: a heading, a name with a value, or a sentence.
+/// One entry in the inspector, such as a heading, a name and value, or a sentence. It may wrap.
 struct InspectorRow {
   enum Body {
     case heading(String)
+    /// A name and its value.
     case pair(String, String, Style = .plain)
+    /// A name, a progress bar filled to a fraction from 0 to 1, and the text after the bar.
     case bar(String, Double, String)
-    /// A row of what the pair above it lists.
+    /// One row of a table, indented under the table's name.
     case item(String)
     case words(String, Style)
     case blank
   }
-  /// What of a node the row tells, so that it can be asked why.
+
+  /// The part of a node's state that a row shows, which the learner can ask "why?" about.
   enum Subject: Equatable { case field(String), disk(String), timer(String), condition, clock, lamport }
+
   var body: Body
   var subject: Subject?
+
   init(_ body: Body, _ subject: Subject? = nil) {
     self.body = body
     self.subject = subject
   }
 
-  /// Whether the cursor stops here.
+  /// Whether the cursor can land on the row.
   var isStop: Bool {
     switch body {
     case .pair, .bar, .item, .words: true
     case .heading, .blank: false
     }
   }
-  /// What it says, in a sentence without its end; nil where that is nothing of its own.
+
+  /// The row as plain text without a final period, or nil for a heading or a blank row.
   var words: String? {
     switch body {
     case .pair(let name, let value, _): name.isEmpty || value.isEmpty ? name + value : "\(name): \(value)"
-    case .bar(let name, _, let rest): "\(name): \(rest)"
-    case .item(let words), .words(let words, _): words
+    case .bar(let name, _, let suffix): "\(name): \(suffix)"
+    case .item(let text), .words(let text, _): text
     case .heading, .blank: nil
     }
   }
+
   static func heading(_ text: String) -> [InspectorRow] { [.init(.blank), .init(.heading(text))] }
 }
 
-/// What the inspector tells of a node that a scene has not.
+/// The information about a node that the inspector needs and a `Scene` doesn't have.
 struct InspectorDetails: Sendable {
-  /// What is on its disk, which takes time to read.
+  /// Reads the node's disk. This is slow, so it's only called if the result will be visible.
   var disk: @Sendable () -> [Field] = { [] }
-  /// What a node believes of others, and what is true.
+  /// The node's beliefs about the cluster, compared with reality.
   var beliefs: [BeliefCheck] = []
+  /// Whether to hide what the node itself couldn't know.
   var hidesGodsView = false
 
   init() {}
-  /// - Parameter scene: what `world` shows.
+
+  /// - Parameter scene: the scene that was built from `world`.
   init(_ world: any World, _ scene: Scene, _ selection: Selection?, viewpoint: NodeID?) {
     guard case .node(let id) = selection, viewpoint == nil || viewpoint == id else { return }
     disk = { world.disk(of: id) }
@@ -59,7 +68,7 @@ struct InspectorDetails: Sendable {
   }
 }
 
-/// What a node believes, held against what is true.
+/// One of a node's beliefs, such as who the leader is, compared with reality.
 struct BeliefCheck: Equatable, Sendable {
   let field: String
   let sentence: String
@@ -82,30 +91,30 @@ struct BeliefCheck: Equatable, Sendable {
     guard case .text(let name) = value, let other = scene.roster.id(named: name),
       let view = scene.node(other)
     else { return nil }
-    let truth: String
+    let correction: String
     switch (view.condition, view.inspection?["role"]) {
-    case (.up, .text(role)?): truth = ""
-    case (.up, let now?): truth = "\(name) is \(now)"
-    case (let condition, _): truth = "\(name) is \(condition.rawValue)"
+    case (.up, .text(role)?): correction = ""
+    case (.up, let actualRole?): correction = "\(name) is \(actualRole)"
+    case (let condition, _): correction = "\(name) is \(condition.rawValue)"
     }
     let claim = "believes \(name) is \(role)"
     return BeliefCheck(
-      field: field, sentence: truth.isEmpty ? "\(claim): true" : "\(claim); actually, \(truth)",
-      isTrue: truth.isEmpty)
+      field: field, sentence: correction.isEmpty ? "\(claim): true" : "\(claim); actually, \(correction)",
+      isTrue: correction.isEmpty)
   }
 
   private static func check(_ field: String, latest value: Value, _ scene: Scene) -> BeliefCheck? {
-    guard case .int(let own) = value else { return nil }
-    let all = scene.nodes.compactMap { node -> (name: String, number: Int)? in
+    guard case .int(let believed) = value else { return nil }
+    let values = scene.nodes.compactMap { node -> (name: String, number: Int)? in
       guard case .int(let number)? = node.inspection?[field] else { return nil }
       return (node.name, number)
     }
-    let claim = "believes \(own) is the latest \(field)"
-    guard let later = all.max(by: { $0.number < $1.number }), later.number > own else {
+    let claim = "believes \(believed) is the latest \(field)"
+    guard let highest = values.max(by: { $0.number < $1.number }), highest.number > believed else {
       return BeliefCheck(field: field, sentence: "\(claim): true", isTrue: true)
     }
     return BeliefCheck(
-      field: field, sentence: "\(claim); actually, \(later.name) knows \(later.number)", isTrue: false)
+      field: field, sentence: "\(claim); actually, \(highest.name) knows \(highest.number)", isTrue: false)
   }
 }
 
@@ -114,16 +123,19 @@ extension InspectorPane {
     "\(scene.roster.name(direction.from)) → \(scene.roster.name(direction.to))"
   }
 
-  // MARK: A node
+  // MARK: Nodes
 
-  /// - Parameter most: how many are of use; the disk is not read where there are more without it.
+  /// - Parameter maxRows: the number of rows that the caller needs. The disk is skipped if the other rows
+  ///   already exceed it.
   func rows(_ node: NodeView, most: Int = .max) -> [InspectorRow] {
     var rows: [InspectorRow] = []
     let isUp = node.condition == .up
     let style = isUp ? .plain : theme.style(node.condition == .down ? .bad : .waiting)
     let since = node.since == .zero ? "" : " for \(seconds(scene.now - node.since))"
     rows.append(.init(.pair("state", node.condition.rawValue + since, style), .condition))
-    if let news = node.diskNews { rows.append(.init(.pair("crash", news, theme.style(.bad)), .condition)) }
+    if let damage = node.diskNews {
+      rows.append(.init(.pair("crash", damage, theme.style(.bad)), .condition))
+    }
     if node.slowness > 1 { rows.append(.init(.pair("slow", "×\(node.slowness)", theme.style(.waiting)))) }
     if node.waiting > 0 { rows.append(.init(.pair("waiting", "\(node.waiting) events"))) }
     let fields = node.inspection?.fields ?? []
@@ -138,11 +150,11 @@ extension InspectorPane {
     }
     if !node.timers.isEmpty { rows += InspectorRow.heading("Timers") }
     for timer in node.timers.sorted(by: { $0.due < $1.due }) {
-      let all = Double((timer.due - timer.set).inMicroseconds)
-      let left = timer.due - scene.now
-      let share = all > 0 ? Double(left.inMicroseconds) / all : 0
+      let duration = Double((timer.due - timer.set).inMicroseconds)
+      let remaining = timer.due - scene.now
+      let fraction = duration > 0 ? Double(remaining.inMicroseconds) / duration : 0
       let name = timer.about.isEmpty ? timer.name : "\(timer.name) \(timer.about)"
-      rows.append(.init(.bar(name, share, "in \(brief(left))"), .timer(timer.name)))
+      rows.append(.init(.bar(name, fraction, "in \(brief(remaining))"), .timer(timer.name)))
     }
     rows += clockRows(node)
     if let log = fields.first(where: { $0.name == scene.strip }) { rows += self.log(log) }
@@ -152,6 +164,7 @@ extension InspectorPane {
     rows += disk.flatMap { self.rows($0, .disk($0.name)) }
     return rows
   }
+
   private func text(_ value: Value) -> String {
     let text = brief(value)
     return text.isEmpty ? "-" : text
@@ -161,35 +174,36 @@ extension InspectorPane {
     let style = field.name == scene.epoch ? theme.palette.identity(scene.identity(node.id)) : .plain
     return rows(field, .field(field.name), style)
   }
-  /// A field in a line; a table in a line for each row, its columns under each other.
+
+  /// Returns one row for a field, or for a table, a row per entry with the columns aligned.
   private func rows(
     _ field: Field, _ subject: InspectorRow.Subject, _ style: Style = .plain
   ) -> [InspectorRow] {
     guard case .table(let table) = field.value else {
       return [.init(.pair(field.name, text(field.value), style), subject)]
     }
-    let words: [[String]] = table.map { $0.map(brief) }
+    let texts: [[String]] = table.map { $0.map(brief) }
     var widths: [Int] = []
-    for row in words {
-      for (column, word) in row.enumerated() {
+    for row in texts {
+      for (column, cell) in row.enumerated() {
         if column == widths.count { widths.append(0) }
-        widths[column] = max(widths[column], word.columns)
+        widths[column] = max(widths[column], cell.columns)
       }
     }
-    let head = InspectorRow(.pair(field.name, table.isEmpty ? "-" : "", style), subject)
-    let items = words.map { row -> InspectorRow in
-      let cells = row.enumerated().map { column, word in
-        column + 1 < row.count ? word.padded(to: widths[column]) : word
+    let header = InspectorRow(.pair(field.name, table.isEmpty ? "-" : "", style), subject)
+    let items = texts.map { row -> InspectorRow in
+      let cells = row.enumerated().map { column, cell in
+        column + 1 < row.count ? cell.padded(to: widths[column]) : cell
       }
       return InspectorRow(.item(cells.joined(separator: " ")), subject)
     }
-    return [head] + items
+    return [header] + items
   }
 
-  /// How many entries of a log are listed, newest first.
+  /// The maximum number of log entries to list.
   private static let logLimit = 200
 
-  /// The entries one by one, the newest first; other values as a field.
+  /// Returns a section that lists a log's entries, newest first. A value that isn't a list gets one row.
   private func log(_ field: Field) -> [InspectorRow] {
     let name = field.name.prefix(1).uppercased() + field.name.dropFirst()
     guard case .list(let items) = field.value, !items.isEmpty else {
@@ -207,12 +221,12 @@ extension InspectorPane {
   private func clockRows(_ node: NodeView) -> [InspectorRow] {
     var rows = InspectorRow.heading("Clock")
     rows.append(.init(.pair("local", clock(node.clock)), .clock))
-    // Nobody inside knows how far a clock is off, nor the stamps that the engine gives to events.
+    // A node can't know its clock's error, or the logical timestamps that the engine assigns.
     if details.hidesGodsView { return rows }
     let error = node.clockError.inMicroseconds
     if error != 0 || node.driftPPM != 0 || node.slewRatePPM != 0 {
       rows.append(.init(.pair("true time", clock(scene.now)), .clock))
-      let sign = error > 0 ? "+" : error < 0 ? "-" : ""
+      let sign = if error > 0 { "+" } else if error < 0 { "-" } else { "" }
       rows.append(.init(.pair("error", sign + brief(.microseconds(abs(error)))), .clock))
       rows.append(.init(.pair("rate", Self.rate(node.driftPPM)), .clock))
       if node.slewRatePPM != 0 {
@@ -230,7 +244,7 @@ extension InspectorPane {
 
   private static func rate(_ ppm: Int) -> String { "\(ppm > 0 ? "+" : "")\(ppm) ppm" }
 
-  // MARK: A message
+  // MARK: Messages
 
   func rows(_ message: MessageView) -> [InspectorRow] {
     var rows: [InspectorRow] = [.init(.pair("route", way(Direction(message.name.from, message.name.to))))]
@@ -251,18 +265,19 @@ extension InspectorPane {
     if message.willBeBlocked { rows.append(.init(.pair("stops", blockade(message), theme.style(.bad)))) }
     return rows
   }
-  /// What will stop the message before it arrives.
+
+  /// Describes what will block the message before it arrives.
   private func blockade(_ message: MessageView) -> String {
     let link = scene.links[Direction(message.name.from, message.name.to)]
     if link?.isParted == true { return "at the partition" }
     return link?.isCut == true ? "its link is cut" : "its link is cut for \(message.name.kind)"
   }
 
-  // MARK: A link
+  // MARK: Links
 
   func rows(_ direction: Direction) -> [InspectorRow] {
-    let flights = scene.flights.filter { Direction($0.name.from, $0.name.to) == direction }
-    var rows: [InspectorRow] = [.init(.pair("in flight", String(flights.count)))]
+    let messages = scene.flights.filter { Direction($0.name.from, $0.name.to) == direction }
+    var rows: [InspectorRow] = [.init(.pair("in flight", String(messages.count)))]
     if let link = scene.links[direction] {
       rows += self.rows(link)
     } else {
@@ -271,16 +286,19 @@ extension InspectorPane {
     if let loss = scene.losses.last(where: { Direction($0.message.from, $0.message.to) == direction }) {
       rows.append(.init(.pair("lost", "\(loss.message.kind) at \(clock(loss.time)): \(loss.reason.label)")))
     }
-    if !flights.isEmpty { rows += InspectorRow.heading("In flight") }
-    for flight in flights.prefix(50) {
-      let when = flight.due.map { "in \(brief($0 - scene.now))" } ?? Self.standing(flight)
-      rows.append(.init(.pair(flight.name.numbered, when)))
+    if !messages.isEmpty { rows += InspectorRow.heading("In flight") }
+    for message in messages.prefix(50) {
+      let status = message.due.map { "in \(brief($0 - scene.now))" } ?? Self.standing(message)
+      rows.append(.init(.pair(message.name.numbered, status)))
     }
     return rows
   }
+
   private static func standing(_ message: MessageView) -> String {
-    message.isClogged ? "clogged" : message.isReady ? "to deliver" : "held"
+    if message.isClogged { return "clogged" }
+    return message.isReady ? "to deliver" : "held"
   }
+
   private func rows(_ link: LinkView) -> [InspectorRow] {
     var rows: [InspectorRow] = []
     if link.isCut { rows.append(.init(.pair("state", "cut", theme.style(.bad)))) }

@@ -33,7 +33,7 @@ struct LessonPanel: Panel {
       scroll(by: context.pageHeight, in: context)
     case .hintRevealed where isFocused(in: context):
       offset = context.rect.flatMap { LessonPane(in: context)?.offset(showingHintsIn: $0) } ?? 0
-    // A hint that puts a command in the prompt takes the focus away. Then the goal should be in view.
+    // A hint that fills in the prompt moves focus there. In that case, scroll back up to show the goal.
     case .hintRevealed, .pageChanged:
       offset = 0
       matchRow = nil
@@ -72,7 +72,8 @@ struct LessonPanel: Panel {
     let needle = context.searchText.lowercased()
     let quoted = quotedForMessage(context.searchText)
     let matches = rows.indices.filter { rows[$0].lowercased().contains(needle) }
-    let start = isNewSearch ? offset - 1 : matchRow ?? (step > 0 ? offset - 1 : offset)
+    let top = step > 0 ? offset - 1 : offset
+    let start = isNewSearch ? offset - 1 : (matchRow ?? top)
     let next = step > 0 ? matches.first { $0 > start } : matches.last { $0 < start }
     guard let row = next ?? (step > 0 ? matches.first : matches.last) else {
       return [.say("This page doesn't contain \(quoted).")]

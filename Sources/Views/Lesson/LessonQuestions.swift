@@ -1,22 +1,25 @@
 import Lessons
 import TUI
 
-/// Questions of a lesson: open, committed, scored.
+/// The layout of a lesson's questions, and the key hints for each kind of page.
 extension PageText {
   func question(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
-    if quiz.state == .scored { return answered(quiz, &rows) }
-    var others = Array(quiz.options.indices)
+    if quiz.state == .scored {
+      answered(quiz, &rows)
+      return
+    }
+    var remaining = Array(quiz.options.indices)
     if density == .dense, quiz.state == .open, let picked = quiz.picked,
       quiz.options.indices.contains(picked - 1)
     {
-      // What Enter would commit must be seen also in three rows.
+      // Put the picked option first, so that it's visible even in a three-row pane.
       option(picked - 1, of: quiz, &rows)
       confidence(quiz, &rows)
-      others.removeAll { $0 == picked - 1 }
+      remaining.removeAll { $0 == picked - 1 }
     }
     prompt(quiz, &rows)
     if density == .roomy { rows.gap() }
-    for index in others { option(index, of: quiz, &rows) }
+    for index in remaining { option(index, of: quiz, &rows) }
     if density != .dense, quiz.picked != nil {
       if density == .roomy { rows.gap() }
       confidence(quiz, &rows)
@@ -27,10 +30,11 @@ extension PageText {
     let isPicked = quiz.picked == index + 1
     let isOpen = quiz.state == .open
     let fill = isPicked && isOpen ? theme.style(.selection) : nil
-    let style = fill ?? (isOpen ? .plain : isPicked ? Style(attributes: .bold) : theme.style(.muted))
-    let sign = isPicked ? theme.glyph(.selection) : " "
+    let closedStyle = isPicked ? Style(attributes: .bold) : theme.style(.muted)
+    let style = fill ?? (isOpen ? .plain : closedStyle)
+    let symbol = isPicked ? theme.glyph(.selection) : " "
     rows.add(
-      quiz.options[index].text, lead: [Span("\(sign)\(index + 1)  ", style)], style: style, fill: fill,
+      quiz.options[index].text, lead: [Span("\(symbol)\(index + 1)  ", style)], style: style, fill: fill,
       isSelected: isPicked)
   }
 
@@ -43,7 +47,7 @@ extension PageText {
     }
   }
 
-  /// The optional confidence rating, or a reminder of the prediction once it's submitted.
+  /// Adds the optional confidence rating, or a reminder of the prediction once it's submitted.
   private func confidence(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
     guard quiz.state == .open else {
       rows.add("**You predicted \(quiz.picked ?? 0).** Let's run it and see.", style: theme.style(.waiting))
@@ -63,15 +67,16 @@ extension PageText {
 
   private static let howSure = "How sure? (optional, ←→) "
   private static let levels = [" guess ", " likely ", " certain "]
-  /// How many rows the question of how sure takes, from its first key to its last.
+
+  /// The number of rows that the confidence rating takes at this width.
   var confidenceRows: Int {
-    let words = [Self.howSure] + Self.levels
-    return words.reduce(0) { $0 + $1.columns } <= width ? 1 : 2
+    let labels = [Self.howSure] + Self.levels
+    return labels.reduce(0) { $0 + $1.columns } <= width ? 1 : 2
   }
 
-  // MARK: Scored
+  // MARK: Scored questions
 
-  /// Every option with its mark, and the reason for each.
+  /// Adds a scored question with all of its options, each marked and explained.
   private func answered(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
     if density == .dense {
       verdict(quiz, &rows)
@@ -82,27 +87,34 @@ extension PageText {
     if density == .roomy { rows.gap() }
     for (index, option) in quiz.options.enumerated() {
       let isPicked = quiz.picked == index + 1
-      let style = option.isRight ? theme.style(.good) : isPicked ? theme.style(.bad) : theme.style(.muted)
-      let sign = option.isRight ? theme.glyph(.done) : isPicked ? theme.glyph(.lost) : " "
+      let (style, symbol): (Style, String) =
+        if option.isRight {
+          (theme.style(.good), "\(theme.glyph(.done))")
+        } else if isPicked {
+          (theme.style(.bad), "\(theme.glyph(.lost))")
+        } else {
+          (theme.style(.muted), " ")
+        }
       if index > 0 { space(&rows) }
-      let strong = option.isRight || isPicked ? style.adding(.bold) : style
-      rows.add(option.text, lead: [Span("\(sign)\(index + 1)  ", strong)], style: strong)
-      reason(option, isPlain: option.isRight || isPicked, &rows)
+      let isEmphasized = option.isRight || isPicked
+      let textStyle = isEmphasized ? style.adding(.bold) : style
+      rows.add(option.text, lead: [Span("\(symbol)\(index + 1)  ", textStyle)], style: textStyle)
+      reason(option, isPlain: isEmphasized, &rows)
     }
   }
 
-  /// What was said and what it was, with the reasons for both.
+  /// Adds a scored question with only the learner's answer and the correct one, each explained.
   func verdict(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
     headline(quiz, &rows)
     if density != .dense, !newsOnly { rows.add(quiz.prompt, style: theme.style(.muted)) }
-    let right = quiz.options.firstIndex(where: \.isRight)
-    let wanted = quiz.isRight ? [right] : [quiz.picked.map { $0 - 1 }, right]
-    for case let index? in wanted where quiz.options.indices.contains(index) {
+    let correct = quiz.options.firstIndex(where: \.isRight)
+    let indices = quiz.isRight ? [correct] : [quiz.picked.map { $0 - 1 }, correct]
+    for case let index? in indices where quiz.options.indices.contains(index) {
       let option = quiz.options[index]
       let style = theme.style(option.isRight ? .good : .bad).adding(.bold)
-      let sign = option.isRight ? theme.glyph(.done) : theme.glyph(.lost)
+      let symbol = option.isRight ? theme.glyph(.done) : theme.glyph(.lost)
       if density == .roomy { rows.gap() }
-      rows.add(option.text, lead: [Span("\(sign)\(index + 1)  ", style)], style: style)
+      rows.add(option.text, lead: [Span("\(symbol)\(index + 1)  ", style)], style: style)
       reason(option, isPlain: true, &rows)
     }
   }
@@ -120,7 +132,8 @@ extension PageText {
   // MARK: Keys
 
   static let next = "Enter next"
-  /// The keys that matter on this page, the most important first.
+
+  /// Returns the key hints for a page, most important first.
   static func keys(of view: LessonView) -> [String] {
     if view.isFinished {
       return (view.next == nil ? [] : ["Enter next lesson"]) + ["L lessons", "Backspace back"]
@@ -138,10 +151,11 @@ extension PageText {
     } else if let replay = view.replay {
       keys = replay.isReady ? ["R replays"] : []
     } else if case .goal(_, let isStretch) = view.task {
-      keys =
-        isStretch
-        ? ["0 restart", next]
-        : view.mayRestart ? ["0 restart"] : []
+      if isStretch {
+        keys = ["0 restart", next]
+      } else if view.mayRestart {
+        keys = ["0 restart"]
+      }
     } else {
       keys = [next]
     }

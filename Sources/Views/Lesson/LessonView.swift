@@ -5,77 +5,99 @@ import Sessions
 import TUI
 import Wording
 
-/// What a learner sees of a lesson now, as plain words and marks. Texts carry `**strong**` and `` `code` ``.
+/// The current page of a lesson, reduced to what's displayed. Its strings may contain `**bold**` and ``
+/// `code` `` markup.
 package struct LessonView: Equatable, Sendable {
-  /// A question before it is committed, after it, and when it is scored.
+  /// A multiple-choice question and the learner's progress in answering it.
   package struct Quiz: Equatable, Sendable {
     package struct Option: Equatable, Sendable {
       package var text: String
       package var reason: String
       package var isRight: Bool
+
       package init(_ text: String, reason: String, isRight: Bool = false) {
         self.text = text
         self.reason = reason
         self.isRight = isRight
       }
     }
+
     package enum State: Hashable, Sendable {
       case open
-      /// A prediction that the run will score.
+      /// The learner has submitted a prediction, and a run will score it.
       case committed
-      /// The answers may be shown.
+      /// The correct answer can be revealed.
       case scored
     }
+
     package var prompt: String
     package var options: [Option]
     package var isPrediction: Bool
-    /// Counted from 1.
+    /// The picked option, counting from 1.
     package var picked: Int?
+    /// The learner's confidence, from 1 to 3, or nil if they haven't rated it.
     package var sure: Int?
     package var state = State.open
+
     package init(_ prompt: String, _ options: [Option], isPrediction: Bool) {
       self.prompt = prompt
       self.options = options
       self.isPrediction = isPrediction
     }
-    /// The text of the option that was picked.
-    package var pickedText: String {
-      picked.map { options.indices.contains($0 - 1) ? options[$0 - 1].text : "" } ?? ""
-    }
-    /// The confidence after an arrow key: 1 to 3, or nil to the left of 1.
-    package static func confidence(_ sure: Int?, movedBy step: Int) -> Int? {
-      let level = min(3, (sure ?? 0) + step)
+
+    /// The text of the picked option, or an empty string if there is none.
+    package var pickedText: String { pickedOption?.text ?? "" }
+
+    /// Returns the confidence after an arrow key: 1 to 3, or nil when moving left from 1.
+    package static func confidence(_ confidence: Int?, movedBy step: Int) -> Int? {
+      let level = min(3, (confidence ?? 0) + step)
       return level >= 1 ? level : nil
     }
-    /// The first words of the feedback.
+
+    /// The headline of the feedback.
     package var verdict: String { isRight ? "Correct." : "Not quite." }
-    package var isRight: Bool {
-      picked.map { options.indices.contains($0 - 1) && options[$0 - 1].isRight } ?? false
-    }
+
+    package var isRight: Bool { pickedOption?.isRight == true }
+
+    private var pickedOption: Option? { picked.flatMap { options[ifPresent: $0 - 1] } }
   }
+
+  /// One of the conditions that make up a goal.
   package struct Part: Equatable, Sendable {
     package var label: String
     package var holds: Bool
+
     package init(_ label: String, _ holds: Bool) {
       self.label = label
       self.holds = holds
     }
   }
-  /// A run that plays by itself: how far it is (0 to 1), and where it ends.
+
+  /// A scripted run that the learner watches.
   package struct Run: Equatable, Sendable {
     package var name: String
+    /// The fraction of the run that has been played, from 0 to 1.
     package var progress: Double
+    /// The run's length, formatted in seconds.
     package var end: String
-    /// Why it has paused by itself, where it is now.
+    /// The message that explains an automatic pause.
     package var pause: String?
   }
-  /// A run that is played again with another rule, as soon as there is a run of that name.
-  package struct Replay: Equatable, Sendable { package var run: String, command: String, isReady: Bool }
 
-  /// The titles of the lesson and of its step.
+  /// A bookmarked run to replay with one change.
+  package struct Replay: Equatable, Sendable {
+    package var run: String
+    /// The command that makes the change.
+    package var command: String
+    /// Whether the run has been bookmarked yet.
+    package var isReady: Bool
+  }
+
+  /// The lesson's title.
   package var lesson: String
+  /// The current step's title.
   package var title: String
-  /// Counted from 1.
+  /// The current step, counting from 1.
   package var step: Int
   package var stepCount: Int
   package var prose: [String] = []
@@ -84,33 +106,35 @@ package struct LessonView: Equatable, Sendable {
   /// The content of the recap, which takes the place of the prose in that step.
   package var recap: [ReferenceCard.Line] = []
   package var task: Page.Task = .read
-  /// What belongs to the task: its question, the parts of its goal, its run, and the commands that it is
-  /// about (none: all).
+  /// The task's question, if it has one.
   package var quiz: Quiz?
+  /// The parts of the task's goal.
   package var parts: [Part] = []
   package var run: Run?
   package var replay: Replay?
+  /// The commands that the task is about. Empty means any command.
   package var commands: [String] = []
   package var isDone = false
-  /// Whether it was read before it was done: only what has come of it is new.
+  /// Whether the learner had read the page before finishing its task, so that only the outcome is new.
   package var isRead = false
-  /// Predictions that this page's run will score, and those that it has scored.
+  /// The predictions that are waiting to be scored.
   package var expected: [Quiz] = []
+  /// The predictions that this page's run has scored.
   package var scored: [Quiz] = []
   package var hints: [String] = []
   package var hasMoreHints = false
-  /// Whether the lesson itself offers a hint now.
+  /// Whether to suggest a hint without being asked.
   package var offersHint = false
-  /// Whether the run of the goal is the learner's own, to be begun anew.
+  /// Whether the goal has its own run, which the learner can restart.
   package var mayRestart = false
   package var isFinished = false
-  /// Whether the lesson is finished but its scorecard isn't passed.
+  /// Whether the learner has finished the lesson without passing its scorecard.
   package var isFailed = false
   /// Whether the learner has just skipped a task, and its outcome was left out.
   package var followsSkip = false
   /// The results of the finished lesson: its scorecard if it has one, or else its answers and goals.
   package var tally: [String] = []
-  /// The title of the lesson that follows.
+  /// The title of the next lesson.
   package var next: String?
 
   package init(lesson: String, title: String, step: Int, of stepCount: Int) {
@@ -122,7 +146,7 @@ package struct LessonView: Equatable, Sendable {
 }
 
 extension LessonView {
-  /// - Parameter next: the title of the lesson that follows in the course.
+  /// - Parameter next: the title of the next lesson in the course.
   package init(_ run: LessonRun, session: Session, next: String? = nil) {
     self.init(
       lesson: run.lesson.header.title, title: run.step.title, step: run.stepIndex + 1,
@@ -151,9 +175,10 @@ extension LessonView {
 
   private static func text(of paragraph: Paragraph, _ run: LessonRun, _ session: Session) -> String {
     paragraph.markup { condition in
-      run.value(of: condition, in: session).map { value in
-        "**\(String(brief(value).map { "*`\n".contains($0) ? "'" : $0 }))**"
-      } ?? "(nothing yet)"
+      guard let value = run.value(of: condition, in: session) else { return "(nothing yet)" }
+      // Keep the value from being parsed as markup.
+      let escaped = String(brief(value).map { "*`\n".contains($0) ? "'" : $0 })
+      return "**\(escaped)**"
     }
   }
 
@@ -173,9 +198,9 @@ extension LessonView {
   private mutating func addTask(of run: LessonRun, _ session: Session) {
     task = run.page.task
     if run.stage == .open, let end = run.runEnd {
-      let share = Double(session.now.microseconds) / Double(max(1, end.microseconds))
+      let fraction = Double(session.now.microseconds) / Double(max(1, end.microseconds))
       self.run = Run(
-        name: session.name, progress: min(1, max(0, share)), end: seconds(end - .zero),
+        name: session.name, progress: min(1, max(0, fraction)), end: seconds(end - .zero),
         pause: run.pause(in: session))
       return
     }
@@ -214,11 +239,15 @@ extension LessonView {
 
   private static func tally(of run: LessonRun) -> [String] {
     var lines: [String] = []
-    let marked = run.answers.filter { run.hasVerdict(on: $0.question) }
-    if !marked.isEmpty { lines.append("\(marked.count(where: \.isRight)) of \(marked.count) answers right") }
-    let surprises = marked.count { !$0.isRight && $0.sure == 3 }
-    if surprises > 0 { lines.append("\(surprises) you were sure of but got wrong: worth another look") }
-    let untested = run.answers.count - marked.count
+    let scoredAnswers = run.answers.filter { run.hasVerdict(on: $0.question) }
+    if !scoredAnswers.isEmpty {
+      lines.append("\(scoredAnswers.count(where: \.isRight)) of \(scoredAnswers.count) answers right")
+    }
+    let confidentMistakes = scoredAnswers.count { !$0.isRight && $0.sure == 3 }
+    if confidentMistakes > 0 {
+      lines.append("\(confidentMistakes) you were sure of but got wrong: worth another look")
+    }
+    let untested = run.answers.count - scoredAnswers.count
     if untested > 0 { lines.append("\(untested) prediction\(untested == 1 ? "" : "s") not tested") }
     for (name, isStretch) in [("goal", false), ("stretch goal", true)] {
       let (reached, total) = run.goalCount(stretch: isStretch)

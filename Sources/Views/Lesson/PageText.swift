@@ -1,18 +1,30 @@
 import Lessons
 import TUI
 
-/// The words of a lesson's page, set in rows.
+/// Lays out a lesson page as rows of text.
 struct PageText {
-  /// How much air there is: everywhere, around the prose, below it, nowhere; and the few rows of a low pane.
-  enum Density { case roomy, tight, close, packed, dense }
+  /// How tightly the page is laid out, from loosest to tightest.
+  enum Density {
+    /// Blank lines between all elements.
+    case roomy
+    /// Blank lines between paragraphs and sections.
+    case tight
+    /// Blank lines between sections only.
+    case close
+    /// No blank lines.
+    case packed
+    /// No blank lines, and abridged for a pane of only a few rows.
+    case dense
+  }
+
   let view: LessonView
   let theme: Theme
   let width: Int
   let density: Density
 
-  /// Whether the news of the page come before its prose: what was picked, scored or reached.
+  /// Whether feedback, such as a picked option, a score or a reached goal, comes before the prose.
   let newsFirst: Bool
-  /// Whether there is nothing but the news: what was read before is left out.
+  /// Whether to show only the feedback, and omit the prose that the learner has already read.
   let newsOnly: Bool
 
   init(
@@ -27,7 +39,7 @@ struct PageText {
     self.newsOnly = newsOnly && view.isRead && !view.isFinished
   }
 
-  /// Everything, in the order in which it is read.
+  /// The whole page, in reading order.
   var all: TextRows {
     var rows = TextRows(width: width, theme: theme)
     if newsOnly {
@@ -43,20 +55,24 @@ struct PageText {
       finished(&rows)
       return rows
     }
-    let isHint = density == .dense && !view.hints.isEmpty
-    let parts: [(inout TextRows) -> Void] =
-      !newsFirst || !hasNews
-      ? [prose, task, hints] : isHint ? [lastHint, task, prose, hints] : [task, hints, prose]
-    for (index, part) in parts.enumerated() {
-      let isAiry = density == .roomy || density == .tight || (density == .close && index > 0)
-      if isAiry { rows.gap() }
-      part(&rows)
+    let sections: [(inout TextRows) -> Void] =
+      if !newsFirst || !hasNews {
+        [prose, task, hints]
+      } else if density == .dense, !view.hints.isEmpty {
+        [lastHint, task, prose, hints]
+      } else {
+        [task, hints, prose]
+      }
+    for (index, addSection) in sections.enumerated() {
+      let needsGap = density == .roomy || density == .tight || (density == .close && index > 0)
+      if needsGap { rows.gap() }
+      addSection(&rows)
     }
     rows.trim()
     return rows
   }
 
-  /// Whether the frame says what it is about: where rows are few and wide.
+  /// Whether the title goes on the border to save a row.
   var isTitleInFrame: Bool { density == .dense || density == .packed && width >= 70 }
 
   private var hasNews: Bool {
@@ -66,13 +82,17 @@ struct PageText {
     return (density == .dense || isGoal) && !view.hints.isEmpty
       || density == .dense && view.parts.contains(where: \.holds)
   }
-  /// How many rows an open question is given besides those that it has: nothing moves from the first key to
-  /// the last.
+
+  /// The number of extra rows to reserve for an open question, so that the layout doesn't shift when the
+  /// learner picks an option.
   var growth: Int {
     guard let quiz = view.quiz, quiz.state == .open else { return 0 }
-    let most = 2
-    return quiz.picked == nil ? most + (density == .roomy ? 1 : 0) : most - confidenceRows
+    let maxConfidenceRows = 2
+    return quiz.picked == nil
+      ? maxConfidenceRows + (density == .roomy ? 1 : 0) : maxConfidenceRows - confidenceRows
   }
+
+  /// Adds a blank line if the density allows it.
   func space(_ rows: inout TextRows) { if density == .roomy { rows.gap() } }
 
   // MARK: Prose
@@ -98,36 +118,39 @@ struct PageText {
     }
     for quiz in view.expected { labelled("YOU SAID", quiz.pickedText, &rows) }
     if let quiz = view.quiz { question(quiz, &rows) }
-    if let run = view.run { return self.run(run, &rows) }
+    if let run = view.run {
+      self.run(run, &rows)
+      return
+    }
     if let replay = view.replay { contrast(replay, &rows) }
     switch view.task {
     case .act where view.isDone || view.instruction != nil: break
     case .act:
-      let words = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
-      labelled("TRY", words, &rows)
+      let commands = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
+      labelled("TRY", commands, &rows)
     case .await: labelled("WAIT", view.isDone ? "Done." : "Press <kbd>Space</kbd> to run the clock.", &rows)
     case .goal(_, let isStretch): goal(isStretch, &rows)
     case .read, .question, .run, .contrast: break
     }
   }
 
-  /// `GOAL  words`, the words hanging below each other.
-  private func labelled(_ label: String, _ words: String, _ rows: inout TextRows, style: Style = .plain) {
-    rows.add(words, lead: [Span(label + "  ", theme.style(.accent))], style: style)
+  /// Adds labeled text, such as `GOAL  Elect a leader`, with a hanging indent.
+  private func labelled(_ label: String, _ text: String, _ rows: inout TextRows, style: Style = .plain) {
+    rows.add(text, lead: [Span(label + "  ", theme.style(.accent))], style: style)
   }
 
   private func run(_ run: LessonView.Run, _ rows: inout TextRows) {
     if view.isDone {
       guard view.scored.isEmpty else { return }
-      // Who skipped to the end has not read it.
-      if let sentence = run.pause { labelled("EARLIER", sentence, &rows) }
+      // A learner who skipped to the end hasn't seen the pause message.
+      if let message = run.pause { labelled("EARLIER", message, &rows) }
       labelled("RUN", "Finished. Rewind with <kbd>,</kbd> or <kbd><</kbd>.", &rows)
       return
     }
-    if let sentence = run.pause {
-      labelled("PAUSED", sentence, &rows)
-      // A long sentence takes the row of the bar, so that the page stays as high as it was.
-      if sentence.columns + 8 > width { return }
+    if let message = run.pause {
+      labelled("PAUSED", message, &rows)
+      // A message that wraps replaces the progress bar, so that the page keeps its height.
+      if message.columns + 8 > width { return }
     } else {
       let keys =
         run.progress == 0
@@ -136,9 +159,11 @@ struct PageText {
       labelled("RUN", keys, &rows)
     }
     space(&rows)
-    let words = " of \(run.end)"
-    let length = max(4, min(30, width - words.columns))
-    rows.row([Span(bar(run.progress, width: length), theme.style(.accent)), Span(words, theme.style(.muted))])
+    let suffix = " of \(run.end)"
+    let length = max(4, min(30, width - suffix.columns))
+    rows.row([
+      Span(bar(run.progress, width: length), theme.style(.accent)), Span(suffix, theme.style(.muted)),
+    ])
   }
 
   private func contrast(_ replay: LessonView.Replay, _ rows: inout TextRows) {
@@ -160,8 +185,8 @@ struct PageText {
     }
     for part in view.parts {
       let style = part.holds ? theme.style(.good) : .plain
-      let sign = part.holds ? theme.glyph(.done) : theme.glyph(.open)
-      rows.add(part.label, lead: [Span(" \(sign) ", style)], style: style)
+      let symbol = part.holds ? theme.glyph(.done) : theme.glyph(.open)
+      rows.add(part.label, lead: [Span(" \(symbol) ", style)], style: style)
     }
   }
 
@@ -174,16 +199,18 @@ struct PageText {
     }
     for index in view.hints.indices { hint(index, isFirst: index == 0, &rows) }
   }
+
   private func hint(_ index: Int, isFirst: Bool, _ rows: inout TextRows) {
     let label = Span(isFirst ? "HINT  " : "      ", theme.style(.waiting))
     rows.add(view.hints[index], lead: [label, Span("\(index + 1)  ", theme.style(.muted))])
   }
-  /// What was just asked for, where there is room for little else.
+
+  /// Adds only the newest hint, for a pane too small to show them all.
   private func lastHint(_ rows: inout TextRows) {
     hint(view.hints.count - 1, isFirst: true, &rows)
   }
 
-  // MARK: The end
+  // MARK: The final page
 
   private func finished(_ rows: inout TextRows) {
     space(&rows)

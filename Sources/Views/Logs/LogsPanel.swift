@@ -38,55 +38,57 @@ struct LogsPanel: Panel {
     let logs = NodeLogs(context.world, seenBy: context.viewpoint)
     let scene = frame.scene
     let theme = frame.theme
-    let room = rect.inset(by: 1)
-    let rows = max(0, room.height - 1)
+    let inside = rect.inset(by: 1)
+    let rows = max(0, inside.height - 1)
     let count = logs.count
     let end = max(min(rows, count), count - offset)
-    let shown = max(0, end - rows)..<end
+    let visible = max(0, end - rows)..<end
     var border = theme.frame(
-      "Logs", right: shown.count < count ? "\(shown.lowerBound + 1) to \(end) of \(count)" : "",
+      "Logs", right: visible.count < count ? "\(visible.lowerBound + 1) to \(end) of \(count)" : "",
       note: "┃ committed · ≠ differs", isFocused: isFocused(in: context))
     border.rightNote = Self.answers(in: scene)
     border.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-    canvas.clipped(to: room) { canvas in
-      if count == 0 { canvas.write("No entries.", at: Point(room.x + 1, room.y + 1)) }
-      for (row, place) in shown.enumerated() {
-        let differ = logs.differ(at: place + 1)
-        let style = theme.style(differ ? .waiting : .muted)
-        canvas.write("\(differ ? "≠" : " ")\(place + 1)", at: Point(room.x, room.y + 1 + row), style: style)
+    canvas.clipped(to: inside) { canvas in
+      if count == 0 { canvas.write("No entries.", at: Point(inside.x + 1, inside.y + 1)) }
+      for (row, index) in visible.enumerated() {
+        let hasConflict = logs.differ(at: index + 1)
+        let style = theme.style(hasConflict ? .waiting : .muted)
+        canvas.write(
+          "\(hasConflict ? "≠" : " ")\(index + 1)", at: Point(inside.x, inside.y + 1 + row), style: style)
       }
       let nodes = scene.nodes.filter { !$0.isClient }
-      let start = room.x + "\(count)".columns + 2
-      let width = min(24, max(5, (room.maxX - start) / max(1, nodes.count)))
-      // Where not all of them have room, the selected one has.
-      let most = max(1, (room.maxX - start) / width)
+      let start = inside.x + "\(count)".columns + 2
+      let width = min(24, max(5, (inside.maxX - start) / max(1, nodes.count)))
+      // If not all columns fit, scroll to keep the selected node's in view.
+      let maxColumns = max(1, (inside.maxX - start) / width)
       let selected = context.selectedNode
-      let first = max(0, (nodes.firstIndex { $0.id == selected } ?? 0) - most + 1)
-      var side: Int?
-      for (place, node) in nodes.dropFirst(first).prefix(most).enumerated() {
-        let column = Rect(x: start + place * width, y: room.y, width: width - 2, height: room.height)
-        let own = scene.sides.firstIndex { $0.contains(node.id) }
-        if place > 0, own != side {
-          let wall = Cell(theme.glyph(.wall), theme.style(.bad))
-          canvas.fill(Rect(x: column.x - 2, y: room.y, width: 1, height: room.height), with: wall)
+      let first = max(0, (nodes.firstIndex { $0.id == selected } ?? 0) - maxColumns + 1)
+      var previousSide: Int?
+      for (index, node) in nodes.dropFirst(first).prefix(maxColumns).enumerated() {
+        let column = Rect(x: start + index * width, y: inside.y, width: width - 2, height: inside.height)
+        let side = scene.sides.firstIndex { $0.contains(node.id) }
+        if index > 0, side != previousSide {
+          let divider = Cell(theme.glyph(.wall), theme.style(.bad))
+          canvas.fill(Rect(x: column.x - 2, y: inside.y, width: 1, height: inside.height), with: divider)
         }
-        side = own
-        LogColumn(node: node, logs: logs, shown: shown, isSelected: node.id == selected, frame: frame)
+        previousSide = side
+        LogColumn(node: node, logs: logs, shown: visible, isSelected: node.id == selected, frame: frame)
           .draw(on: &canvas, in: column)
       }
     }
     theme.settle(&canvas, in: rect)
   }
-  /// `west waits · east ok`: what each client was told last.
+
+  /// Summarizes the status of each client's latest operation, such as `west waits · east ok`.
   private static func answers(in scene: Scene) -> String {
-    let answers = Dictionary(scene.history.map { ($0.client, $0.status) }) { $1 }
+    let statuses = Dictionary(scene.history.map { ($0.client, $0.status) }) { $1 }
     return scene.nodes.compactMap { node in
-      answers[node.id].map { "\(node.name) \($0 == .pending ? "waits" : $0.text)" }
+      statuses[node.id].map { "\(node.name) \($0 == .pending ? "waits" : $0.text)" }
     }.joined(separator: " · ")
   }
 }
 
-/// How a node is, and below that its entries.
+/// One node's column: its name and status, followed by its log entries.
 private struct LogColumn {
   let node: NodeView
   let logs: NodeLogs
@@ -97,16 +99,17 @@ private struct LogColumn {
   func draw(on canvas: inout Canvas, in rect: Rect) {
     let theme = frame.theme
     let identity = theme.palette.identity(frame.scene.identity(node.id))
-    let style = node.condition == .up ? identity : theme.style(node.condition == .down ? .bad : .waiting)
+    let faultStyle = theme.style(node.condition == .down ? .bad : .waiting)
+    let style = node.condition == .up ? identity : faultStyle
     let name = Span(node.name, isSelected ? theme.style(.selection) : style.adding(.bold))
     let states = [" \(node.badge) \(frame.scene.epochLabel(node) ?? "")", " \(node.badge)"]
     let state = states.first { node.name.columns + $0.columns < rect.width } ?? ""
     canvas.write([name, Span(state, style)], at: Point(rect.x + 1, rect.y), width: rect.width - 1)
-    for (row, place) in shown.enumerated() {
-      guard let entry = logs[node.name, place + 1] else { continue }
-      let mark = Span(entry.isCommitted ? "┃" : " ", theme.style(.good))
+    for (row, index) in shown.enumerated() {
+      guard let entry = logs[node.name, index + 1] else { continue }
+      let commitBar = Span(entry.isCommitted ? "┃" : " ", theme.style(.good))
       let text = Span(entry.text(width: rect.width - 1), entry.term.map(theme.palette.identity) ?? .plain)
-      canvas.write([mark, text], at: Point(rect.x, rect.y + 1 + row), width: rect.width)
+      canvas.write([commitBar, text], at: Point(rect.x, rect.y + 1 + row), width: rect.width)
     }
   }
 }

@@ -1,71 +1,92 @@
 import Engine
 import TUI
 
-/// Logs that stand beside each other: those of all nodes, or those of a table such as one of partitions.
+/// A set of logs to display together, such as one per node or one per partition.
 ///
-/// In a table of entries, the first column names the log, and `index` is the place in it. `term`, or what the
-/// system calls its epoch, is the number of an entry; `committed` says whether the node knows that it is
-/// committed; the first other column is what the entry says. A table with the same first column, `mark` and
-/// `index` puts marks behind entries. Without a table of entries, the list that the cards draw as a strip is
-/// the log.
+/// The entries come from one of the system's tables, with these columns:
+/// - The first column names the log, and `index` is the entry's 1-based position in it.
+/// - `term`, or whatever the system calls its epoch, is the entry's term.
+/// - `committed` is whether the node knows that the entry is committed.
+/// - The first remaining column is the entry's content.
+///
+/// A second table with the same first column, `mark` and `index` adds markers after entries. If there's no
+/// table of entries, each node's log is the list that its card shows as a strip.
 struct NodeLogs {
   struct Entry {
     let term: Int?
     let words: String
     let isCommitted: Bool
 
-    /// `2:cart=book`, without the key where that has no room, and in a very narrow column the term alone.
+    /// Formats the entry as `2:cart=book`. If that doesn't fit, it drops the key, and in a very narrow column
+    /// it shows only the term.
     func text(width: Int) -> String {
-      let head = term.map { "\($0):" } ?? ""
+      let prefix = term.map { "\($0):" } ?? ""
       let value = words.drop { $0 != "=" }.dropFirst()
-      if (head + words).columns <= width { return head + words }
-      if term != nil, width < 6 { return String(head.dropLast()) }
-      return (head + (value.isEmpty ? words[...] : value)).fitted(to: width)
+      if (prefix + words).columns <= width { return prefix + words }
+      if term != nil, width < 6 { return String(prefix.dropLast()) }
+      return (prefix + (value.isEmpty ? words[...] : value)).fitted(to: width)
     }
   }
-  /// Something that is true of a log up to an entry; 0 is the place before the first one.
-  struct Mark { let name: String, index: Int }
 
-  /// The names of the logs, in their order.
+  /// A named position in a log, such as the commit index. It comes after the entry at `index`, so 0 is the
+  /// start of the log.
+  struct Mark {
+    let name: String
+    let index: Int
+  }
+
+  /// The names of the logs, in display order.
   private(set) var names: [String] = []
   private(set) var marks: [String: [Mark]] = [:]
   private var entries: [String: [Int: Entry]] = [:]
+
   /// The last index of the longest log.
   var count: Int { entries.values.compactMap { $0.keys.max() }.max() ?? 0 }
+
   func count(of name: String) -> Int { entries[name]?.keys.max() ?? 0 }
-  /// The columns of the longest entry.
+
+  /// The width of the longest entry, in columns.
   var width: Int { entries.values.flatMap(\.values).map { $0.text(width: .max).columns }.max() ?? 0 }
+
   subscript(name: String, index: Int) -> Entry? { entries[name]?[index] }
-  /// Whether two nodes have different entries there.
+
+  /// Returns whether any two logs have different entries at an index.
   func differ(at index: Int) -> Bool {
     Set(entries.values.compactMap { $0[index]?.text(width: .max) }).count > 1
   }
 
-  /// The tables whose rows are entries of logs.
+  /// Returns the tables whose rows are log entries.
   static func tables(of schema: Schema) -> [TableSchema] {
     schema.tables.filter { $0.index(of: "index") ?? 0 > 0 && $0.index(of: "mark") == nil }
   }
 
   /// - Parameters:
-  ///   - viewpoint: the node that sees no log but its own; nil for all logs.
-  ///   - table: a table of entries; nil for the first one about nodes.
+  ///   - viewpoint: the only node whose log is included, or nil for all logs.
+  ///   - table: the table of entries, or nil for the first one that's keyed by node.
   init(_ world: any World, seenBy viewpoint: NodeID?, table: TableSchema? = nil) {
     let schema = world.schema
     let tables = Self.tables(of: schema)
     let table = table ?? tables.first { $0.fields[0].name == "node" }
     if table?.fields[0].type ?? .node == .node { names = world.nodes.filter { !$0.isClient }.map(\.name) }
-    if let table { read(table, world, viewpoint) } else { readStrips(of: world) }
+    if let table {
+      read(table, world, viewpoint)
+    } else {
+      readStrips(of: world)
+    }
     if let viewpoint {
-      let own = world.roster.name(viewpoint)
-      names = names.filter { $0 == own }
-      entries = entries.filter { $0.key == own }
+      let viewpointName = world.roster.name(viewpoint)
+      names = names.filter { $0 == viewpointName }
+      entries = entries.filter { $0.key == viewpointName }
     }
   }
+
   private mutating func read(_ table: TableSchema, _ world: any World, _ viewpoint: NodeID?) {
     let epoch = world.schema.description.epoch ?? "term"
     let owner = table.fields[0]
-    let words = table.fields.first { ![owner.name, "index", epoch, "committed"].contains($0.name) }?.name
-    /// What each row says of its log: `partition 2` where its name is a number.
+    let reservedNames = [owner.name, "index", epoch, "committed"]
+    let contentField = table.fields.first { !reservedNames.contains($0.name) }?.name
+    /// Returns each row's log name and a function that looks up its columns. A numeric name gets a prefix, as
+    /// in `partition 2`.
     func rows(_ table: TableSchema) -> [(name: String, value: (String?) -> Value?)] {
       (world.rows(of: table.name) ?? []).map { row in
         let name = RunGrid.cell(row[0])
@@ -81,28 +102,29 @@ struct NodeLogs {
       let name = row.name
       let value = row.value
       guard case .int(let index)? = value("index") else { continue }
-      let said = value(words).map(RunGrid.cell) ?? ""
+      let content = value(contentField).map(RunGrid.cell) ?? ""
       let isCommitted = value("committed") == .bool(true)
       let term: Int? = if case .int(let number)? = value(epoch) { number } else { nil }
       if entries[name] == nil, !names.contains(name) { names.append(name) }
-      entries[name, default: [:]][index] = Entry(term: term, words: said, isCommitted: isCommitted)
+      entries[name, default: [:]][index] = Entry(term: term, words: content, isCommitted: isCommitted)
     }
-    let marking = world.schema.tables.first {
+    let markerTable = world.schema.tables.first {
       $0.fields.first?.name == owner.name && $0.index(of: "mark") != nil && $0.index(of: "index") != nil
     }
-    for row in marking.map({ rows($0) }) ?? [] {
-      guard case .int(let index)? = row.value("index"), let mark = row.value("mark") else { continue }
-      marks[row.name, default: []].append(Mark(name: RunGrid.cell(mark), index: index))
+    for row in markerTable.map({ rows($0) }) ?? [] {
+      guard case .int(let index)? = row.value("index"), let marker = row.value("mark") else { continue }
+      marks[row.name, default: []].append(Mark(name: RunGrid.cell(marker), index: index))
     }
   }
+
   private mutating func readStrips(of world: any World) {
     let strip = world.schema.description.strip ?? "log"
     for node in world.nodes {
       guard case .list(let items)? = node.inspection?[strip] else { continue }
-      let isKept = node.diskNews == nil && world.disk(of: node.id).contains { $0.name == strip }
-      for (place, item) in items.enumerated() where isKept || node.condition != .down {
+      let isDurable = node.diskNews == nil && world.disk(of: node.id).contains { $0.name == strip }
+      for (offset, item) in items.enumerated() where isDurable || node.condition != .down {
         let entry = Entry(term: nil, words: RunGrid.cell(item), isCommitted: false)
-        entries[node.name, default: [:]][place + 1] = entry
+        entries[node.name, default: [:]][offset + 1] = entry
       }
     }
   }

@@ -79,11 +79,11 @@ struct MatrixPanel: Panel {
     guard isOpen(in: context), let table = table(in: context) else { return }
     read(table, in: context)
     // During playback the panel only grows, so that its neighbors don't jitter.
-    let least = context.isPlaying ? preferredSize?.size ?? Size(0, 0) : Size(0, 0)
+    let minSize = context.isPlaying ? preferredSize?.size ?? Size(0, 0) : Size(0, 0)
     offset = offset.clamped(toLast: rows(of: table, in: context).count - 1)
     let (grid, count) = grid(table, in: context, width: .max)
     preferredSize = PreferredSize(
-      size: Size(max(least.width, grid.width + 4), context.isPlaying ? least.height : min(count, 9) + 3),
+      size: Size(max(minSize.width, grid.width + 4), context.isPlaying ? minSize.height : min(count, 9) + 3),
       minimumWidth: min(grid.width + 4, 22))
   }
 
@@ -92,18 +92,18 @@ struct MatrixPanel: Panel {
     let theme = frame.theme
     let isFocused = self.isFocused(in: context)
     canvas.clipped(to: rect) { canvas in
-      let room = rect.inset(by: 1)
-      let width = max(0, room.width - 2)
+      let inside = rect.inset(by: 1)
+      let width = max(0, inside.width - 2)
       let (grid, count) = grid(table, in: context, width: width)
       theme.frame(
         "Table \(table.name)", right: "\(count)",
         note: isFocused ? "left right change table" : "", isFocused: isFocused
       ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      let seen = 0..<max(0, min(room.height, count - offset))
-      let lines = count == 0 ? ["No rows yet."] : [grid.line(of: nil)] + seen.map { grid.line(of: $0) }
-      for (index, line) in lines.prefix(room.height).enumerated() {
+      let visibleRows = 0..<max(0, min(inside.height, count - offset))
+      let lines = count == 0 ? ["No rows yet."] : [grid.line(of: nil)] + visibleRows.map { grid.line(of: $0) }
+      for (index, line) in lines.prefix(inside.height).enumerated() {
         let style = index == 0 ? theme.style(.muted) : .plain
-        canvas.write(line.fitted(to: width), at: Point(room.x + 1, room.y + index), style: style)
+        canvas.write(line.fitted(to: width), at: Point(inside.x + 1, inside.y + index), style: style)
       }
       theme.settle(&canvas, in: rect)
     }

@@ -3,47 +3,49 @@ import Lessons
 import TUI
 import Wording
 
-/// The runs of a lesson one below the other: what each says of the columns, with the one being played marked.
+/// Draws a table with one row per run, and highlights the current run.
 struct RunsPane: Pane {
   var columns: [String]
   var rows: [RunTable.Row]
-  /// The row that has the cursor.
+  /// The row under the cursor.
   var selected: Int?
   var theme: Theme
   var isFocused: Bool
-  /// More about the selected run, where there is room below the table.
+  /// Details of the selected run, shown below the table if there's space.
   var about: [String] = []
 
-  /// The cells in which all of it can be read, with its frame.
+  /// The size that shows the whole table, including the border.
   var wanted: Size {
     let grid = RunGrid(columns: columns, rows: rows, width: .max)
-    // In steps, so that not every new value moves what stands beside it.
+    // Round the width up to a multiple of 4, so that a new value rarely shifts the neighboring panels.
     return Size((grid.width + 4 + 3) / 4 * 4, rows.count + 3)
   }
-  /// The columns in which all of it can be read with its own columns close together.
+
+  /// The narrowest width that shows the whole table, with a single space between columns.
   var leastWidth: Int { RunGrid(columns: columns, rows: rows, width: .max).width - columns.count + 4 }
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
     canvas.clipped(to: rect) { canvas in
       let inside = rect.inset(by: 1)
-      // The first column is that of the mark.
-      let room = Rect(x: inside.x + 1, y: inside.y, width: max(0, inside.width - 2), height: inside.height)
-      let grid = RunGrid(columns: columns, rows: rows, width: room.width)
+      // The first column is reserved for the current run's marker.
+      let content = Rect(x: inside.x + 1, y: inside.y, width: max(0, inside.width - 2), height: inside.height)
+      let grid = RunGrid(columns: columns, rows: rows, width: content.width)
       frame(grid, rect).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       canvas.clipped(to: inside) { canvas in
-        draw(grid, on: &canvas, in: room)
+        draw(grid, on: &canvas, in: content)
       }
       theme.settle(&canvas, in: rect)
     }
   }
 
-  /// The first of so many rows that have room: the selected one is among them.
+  /// Returns the first visible row, scrolled so that the selected one is in view.
   private func firstRow(of height: Int) -> Int {
-    let wanted = selected ?? rows.firstIndex(where: \.isPresent) ?? 0
-    return min(max(0, wanted - height + 1), max(0, rows.count - height))
+    let target = selected ?? rows.firstIndex(where: \.isPresent) ?? 0
+    return min(max(0, target - height + 1), max(0, rows.count - height))
   }
-  /// The row that is drawn at a place.
+
+  /// Returns the row that's drawn at a point.
   func row(at point: Point, in rect: Rect) -> Int? {
     let line = point.y - rect.y - 2
     let height = rect.height - 3
@@ -53,67 +55,70 @@ struct RunsPane: Pane {
   }
 
   private func frame(_ grid: RunGrid, _ rect: Rect) -> Frame {
-    let left = columns.count - grid.shown
-    let right =
-      left > 0 ? "\(left) more column\(left == 1 ? "" : "s")" : rows.count == 1 ? "" : "\(rows.count)"
-    let mark = String(Character(Glyph.selection.at(theme.glyphs)))
-    let present = rows.count == 1 ? "b names it" : "\(mark) now"
-    let isOther = selected.map { rows.indices.contains($0) && !rows[$0].isPresent } ?? false
-    let chosen = isOther ? "Enter compares" : "arrows choose"
-    let note = isFocused && rows.count > 1 ? chosen : present
+    let hiddenCount = columns.count - grid.shown
+    let rowCount = rows.count == 1 ? "" : "\(rows.count)"
+    let hiddenNote = "\(hiddenCount) more column\(hiddenCount == 1 ? "" : "s")"
+    let right = hiddenCount > 0 ? hiddenNote : rowCount
+    let marker = String(Character(Glyph.selection.at(theme.glyphs)))
+    let legend = rows.count == 1 ? "b names it" : "\(marker) now"
+    let canCompare = selected.flatMap { rows[ifPresent: $0] }?.isPresent == false
+    let keyHint = canCompare ? "Enter compares" : "arrows choose"
+    let note = isFocused && rows.count > 1 ? keyHint : legend
     return theme.frame("Runs", right: right, note: note, isFocused: isFocused)
   }
 
-  private func draw(_ grid: RunGrid, on canvas: inout Canvas, in room: Rect) {
-    canvas.write(grid.line(of: nil), at: Point(room.x, room.y), style: theme.style(.muted))
-    let (_, below) = room.split(top: 1)
-    guard below.height > 0 else { return }
-    let first = firstRow(of: below.height)
-    for (index, row) in rows.enumerated().dropFirst(first).prefix(below.height) {
-      let place = Point(below.x, below.y + index - first)
+  private func draw(_ grid: RunGrid, on canvas: inout Canvas, in area: Rect) {
+    canvas.write(grid.line(of: nil), at: Point(area.x, area.y), style: theme.style(.muted))
+    let (_, body) = area.split(top: 1)
+    guard body.height > 0 else { return }
+    let first = firstRow(of: body.height)
+    for (index, row) in rows.enumerated().dropFirst(first).prefix(body.height) {
+      let start = Point(body.x, body.y + index - first)
       let isSelected = isFocused && index == selected
       var style = row.isPresent ? theme.style(.accent).adding(.bold) : .plain
       if isSelected { style = theme.style(.selection) }
       let text =
         (row.isPresent ? String(Character(Glyph.selection.at(theme.glyphs))) : " ") + grid.line(of: index)
       canvas.write(
-        isSelected ? text.padded(to: below.width) : text, at: Point(place.x - 1, place.y), style: style)
-      if isSelected { canvas.rest(at: Point(place.x, place.y)) }
+        isSelected ? text.padded(to: body.width) : text, at: Point(start.x - 1, start.y), style: style)
+      if isSelected { canvas.rest(at: Point(start.x, start.y)) }
     }
-    drawAbout(on: &canvas, in: below.split(top: rows.count + 1).1)
+    drawAbout(on: &canvas, in: body.split(top: rows.count + 1).1)
   }
-  /// What the selected run is made of, as much as there is room for. Of narrower lines, one could read only
-  /// the beginnings of the commands.
-  private func drawAbout(on canvas: inout Canvas, in room: Rect) {
-    guard room.height >= 3, room.width >= 36, !about.isEmpty else { return }
-    let isCut = about.count > room.height
-    for (index, line) in about.prefix(isCut ? room.height - 1 : room.height).enumerated() {
-      let style = index == 0 ? theme.style(.accent) : line.hasPrefix("≠") ? theme.style(.waiting) : .plain
-      canvas.write([Span(line, style)], at: Point(room.x, room.y + index), width: room.width)
+
+  /// Draws as much of the details as fits. A narrow pane omits them, because the commands would be cut off.
+  private func drawAbout(on canvas: inout Canvas, in area: Rect) {
+    guard area.height >= 3, area.width >= 36, !about.isEmpty else { return }
+    let isTruncated = about.count > area.height
+    for (index, line) in about.prefix(isTruncated ? area.height - 1 : area.height).enumerated() {
+      let commandStyle = line.hasPrefix("≠") ? theme.style(.waiting) : .plain
+      let style = index == 0 ? theme.style(.accent) : commandStyle
+      canvas.write([Span(line, style)], at: Point(area.x, area.y + index), width: area.width)
     }
-    if isCut {
-      let words = "and \(about.count - room.height + 1) more"
-      canvas.write([Span(words, theme.style(.muted))], at: Point(room.x, room.maxY - 1), width: room.width)
+    if isTruncated {
+      let message = "and \(about.count - area.height + 1) more"
+      canvas.write([Span(message, theme.style(.muted))], at: Point(area.x, area.maxY - 1), width: area.width)
     }
   }
 }
 
-/// The table as text: columns as wide as they need where there is room for all, the last ones left out where
-/// there is not.
+/// Formats a table as lines of text. If it's too wide, it truncates text columns and then drops columns from
+/// the right.
 struct RunGrid {
   private struct Column {
     var heading: String
     var cells: [String]
     var width: Int
-    /// Numbers stand one under the other.
+    /// Whether the column is numeric, and therefore right-aligned.
     var isNumber: Bool
   }
+
   private var all: [Column]
-  /// How many columns have room, besides the names of the runs.
+  /// The number of columns that fit, not counting the row names.
   private(set) var shown: Int
 
-  /// - Parameter heading: what stands above the names of the rows.
-  init(_ heading: String = "run", columns: [String], rows: [RunTable.Row], width room: Int) {
+  /// - Parameter heading: the heading above the row names.
+  init(_ heading: String = "run", columns: [String], rows: [RunTable.Row], width maxWidth: Int) {
     let names = Column(
       heading: heading, cells: rows.map(\.name),
       width: max(heading.columns, rows.map(\.name.columns).max() ?? 0), isNumber: false)
@@ -127,34 +132,36 @@ struct RunGrid {
           isNumber: values.allSatisfy(\.isNumber))
       }
     shown = columns.count
-    // Long words give way first, the widest of them first; then the last columns do.
-    while width > room,
+    // Shrink the widest text columns first, then the gaps, and finally drop columns from the right.
+    while width > maxWidth,
       let index = all.indices.filter({ all[$0].width > Self.least && !all[$0].isNumber })
         .max(by: { all[$0].width < all[$1].width })
     {
       all[index].width -= 1
     }
-    if width > room { gap = 1 }
-    while width > room, shown > 0 { shown -= 1 }
+    if width > maxWidth { gap = 1 }
+    while width > maxWidth, shown > 0 { shown -= 1 }
   }
 
+  /// Text columns aren't truncated below this width.
   private static let least = 8
-  /// The blanks between two columns.
+  /// The number of spaces between columns.
   private var gap = 2
 
-  /// The cells of the columns that are shown.
+  /// The total width of the visible columns, including the gaps.
   var width: Int { all.prefix(shown + 1).map(\.width).reduce(0, +) + shown * gap }
 
-  /// The headings, or what a row says.
+  /// Returns a formatted row, or the headings if `row` is nil.
   func line(of row: Int?) -> String {
     all.prefix(shown + 1).enumerated().map { index, column in
       let text = (row.map { column.cells[$0] } ?? column.heading).fitted(to: column.width)
-      let blank = String(repeating: " ", count: max(0, column.width - text.columns))
-      return column.isNumber ? blank + text : index == shown ? text : text + blank
+      let padding = String(repeating: " ", count: max(0, column.width - text.columns))
+      if column.isNumber { return padding + text }
+      return index == shown ? text : text + padding
     }.joined(separator: String(repeating: " ", count: gap))
   }
 
-  /// A value as a table has it.
+  /// Formats a value for a table cell.
   static func cell(_ value: Value) -> String {
     switch value {
     case .none: "-"
@@ -163,18 +170,21 @@ struct RunGrid {
     default: brief(value)
     }
   }
+
+  /// Formats a number with up to two decimal places.
   private static func hundredths(_ number: Double) -> String {
     guard number.magnitude < 1e12 else { return Value.number(number).description }
-    let all = Int((number * 100).rounded())
-    let part = all.magnitude % 100
-    let whole = (all < 0 ? "-" : "") + "\(all.magnitude / 100)"
-    if part == 0 { return whole }
-    return part % 10 == 0 ? "\(whole).\(part / 10)" : "\(whole).\(part < 10 ? "0" : "")\(part)"
+    let scaled = Int((number * 100).rounded())
+    let fraction = scaled.magnitude % 100
+    let whole = (scaled < 0 ? "-" : "") + "\(scaled.magnitude / 100)"
+    if fraction == 0 { return whole }
+    return fraction % 10 == 0
+      ? "\(whole).\(fraction / 10)" : "\(whole).\(fraction < 10 ? "0" : "")\(fraction)"
   }
 }
 
 extension Value {
-  /// Whether it stands to the right of its column: a number, a time, a share, or none at all.
+  /// Whether the value can appear in a right-aligned numeric column. A missing value can.
   fileprivate var isNumber: Bool {
     switch self {
     case .int, .number, .time, .percent, .none: true

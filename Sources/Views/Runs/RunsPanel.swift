@@ -23,24 +23,26 @@ struct RunsPanel: Panel {
     let now: Instant
     let bookmarks: [String]
     let rows: [RunTable.Row]
+
     func isValid(for session: Session) -> Bool {
       generation == session.generation && events == session.world.eventCount && now == session.now
         && bookmarks == session.bookmarks.map(\.name)
     }
   }
 
-  /// The most commands that are listed below the table.
+  /// The maximum number of commands to list below the table.
   private static let commandLimit = 60
 
   private var table = RunTable()
   private var cache: Cache?
   /// The row under the cursor, or nil for the current run.
   private(set) var selected: Int?
-  /// This doesn't change during playback, so that the layout holds still.
+  /// The table's size. It doesn't change during playback, so that the layout holds still.
   private(set) var preferredSize: PreferredSize? = PreferredSize(size: Size(24, 5), minimumWidth: 22)
 
   private func tableRows(of session: Session) -> [RunTable.Row] {
-    cache.flatMap { $0.isValid(for: session) ? $0.rows : nil } ?? table.rows(of: session)
+    if let cache, cache.isValid(for: session) { return cache.rows }
+    return table.rows(of: session)
   }
 
   private func selectedRow(_ rows: [RunTable.Row]) -> Int {
@@ -49,11 +51,11 @@ struct RunsPanel: Panel {
 
   /// Evaluates the lesson's columns, or the default ones, for any runs that were bookmarked since last time.
   mutating func refresh(in context: ViewContext) {
-    let asked = context.lesson?.columns ?? []
+    let lessonColumns = context.lesson?.columns ?? []
     // Skip the work unless the table is visible or the lesson defines columns for it.
-    guard !asked.isEmpty || isFocused(in: context) || isOpen(in: context) else { return }
-    let usual = table.columns.isEmpty ? RunColumn.usual(of: context.world) : table.columns
-    table.follow(context.session, columns: asked.isEmpty ? usual : asked)
+    guard !lessonColumns.isEmpty || isFocused(in: context) || isOpen(in: context) else { return }
+    let defaultColumns = table.columns.isEmpty ? RunColumn.usual(of: context.world) : table.columns
+    table.follow(context.session, columns: lessonColumns.isEmpty ? defaultColumns : lessonColumns)
     if isOpen(in: context), cache?.isValid(for: context.session) != true {
       let session = context.session
       cache = Cache(
@@ -92,22 +94,23 @@ struct RunsPanel: Panel {
   private func about(_ row: RunTable.Row, in context: ViewContext) -> [String] {
     let session = context.session
     guard let run = row.isPresent ? session.run : session.bookmark(named: row.name) else { return [] }
-    let mine = session.run.scenario.script + session.run.commands
+    let currentCommands = session.run.scenario.script + session.run.commands
     let commands = run.scenario.script + run.commands
     let count = commands.count == 1 ? "1 command" : "\(commands.count) commands"
     let end = row.isPresent ? session.end : run.end.instant
-    func line(_ command: Timed<Command>, _ mark: String) -> String {
+    func line(_ command: Timed<Command>, _ marker: String) -> String {
       let time = clock(command.position.instant)
-      return mark + String(repeating: " ", count: max(0, 8 - time.columns)) + time + "  "
+      return marker + String(repeating: " ", count: max(0, 8 - time.columns)) + time + "  "
         + context.text.print(command.content)
     }
-    let all = commands.suffix(Self.commandLimit).map { command in
-      line(command, row.isPresent || mine.contains(command) ? " " : "≠")
+    let lines = commands.suffix(Self.commandLimit).map { command in
+      line(command, row.isPresent || currentCommands.contains(command) ? " " : "≠")
     }
-    let others = row.isPresent ? [] : mine.suffix(Self.commandLimit).filter { !commands.contains($0) }
-    let rest = others.isEmpty ? [] : ["Only in \(session.name), the current run:"]
-    return ["\(row.name): \(clock(end)) s, \(count)"] + all + rest
-      + others.map { line($0, "≠") }
+    let onlyInCurrent =
+      row.isPresent ? [] : currentCommands.suffix(Self.commandLimit).filter { !commands.contains($0) }
+    let heading = onlyInCurrent.isEmpty ? [] : ["Only in \(session.name), the current run:"]
+    return ["\(row.name): \(clock(end)) s, \(count)"] + lines + heading
+      + onlyInCurrent.map { line($0, "≠") }
   }
 
   func describe(in context: ViewContext) -> [String] {
@@ -115,8 +118,8 @@ struct RunsPanel: Panel {
     let pane = pane(in: context, Theme())
     return ["Runs:"]
       + pane.rows.map { row in
-        let said = zip(pane.columns, row.values).map { "\($0) \(RunGrid.cell($1))" }
-        return "- \(row.name)\(row.isPresent ? " (now)" : ""): \(said.joined(separator: ", "))"
+        let cells = zip(pane.columns, row.values).map { "\($0) \(RunGrid.cell($1))" }
+        return "- \(row.name)\(row.isPresent ? " (now)" : ""): \(cells.joined(separator: ", "))"
       }
   }
 

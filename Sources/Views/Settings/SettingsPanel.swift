@@ -20,13 +20,13 @@ struct SettingsPanel: Panel {
 
   private static func settings(in context: ViewContext) -> [ParameterSchema] {
     let all = context.world.parameters
-    let named = names(in: context).flatMap { name in all.filter { $0.name == name } }
-    return named.isEmpty ? all : named
+    let requested = names(in: context).flatMap { name in all.filter { $0.name == name } }
+    return requested.isEmpty ? all : requested
   }
 
   private static func metrics(in context: ViewContext) -> [String] {
-    let known = context.world.schema.metrics.map(\.name)
-    return names(in: context).filter(known.contains).map {
+    let metricNames = context.world.schema.metrics.map(\.name)
+    return names(in: context).filter(metricNames.contains).map {
       "\($0) \(brief(context.world.global($0) ?? .none))"
     }
   }
@@ -47,15 +47,15 @@ struct SettingsPanel: Panel {
     let isFocused = self.isFocused(in: context)
     let settings = Self.settings(in: context)
     let grid = Grid(settings, selected: selected, in: rect.inset(by: 1))
-    let hidden = settings.indices.count { grid.cell(of: $0) == nil }
+    let hiddenCount = settings.indices.count { grid.cell(of: $0) == nil }
     canvas.clipped(to: rect) { canvas in
       theme.frame(
-        "Settings", right: hidden > 0 ? "\(hidden) more" : "",
+        "Settings", right: hiddenCount > 0 ? "\(hiddenCount) more" : "",
         note: Self.metrics(in: context).joined(separator: ", "), isFocused: isFocused
       ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      for (place, setting) in settings.enumerated() {
-        guard let cell = grid.cell(of: place) else { continue }
-        let isSelected = isFocused && place == selected
+      for (index, setting) in settings.enumerated() {
+        guard let cell = grid.cell(of: index) else { continue }
+        let isSelected = isFocused && index == selected
         let start = Point(cell.x, cell.y)
         let value = isSelected ? "< \(setting.value) >" : "  \(setting.value)"
         let text = " \(setting.name.padded(to: grid.nameWidth)) \(value)".fitted(to: cell.width)
@@ -126,16 +126,18 @@ struct SettingsPanel: Panel {
     private let count: Int
     private let first: Int
 
-    init(_ settings: [ParameterSchema], selected: Int, in room: Rect) {
-      self.room = room
+    init(_ settings: [ParameterSchema], selected: Int, in area: Rect) {
+      self.room = area
       nameWidth = settings.map(\.name.columns).max() ?? 0
-      width = max(1, min(room.width, nameWidth + 18))
-      count = max(0, room.width / width * room.height)
+      width = max(1, min(area.width, nameWidth + 18))
+      count = max(0, area.width / width * area.height)
       first = max(0, selected - count + 1)
     }
-    func cell(of setting: Int) -> Rect? {
-      guard (0..<count).contains(setting - first) else { return nil }
-      let (column, row) = (setting - first).quotientAndRemainder(dividingBy: room.height)
+
+    /// Returns the area of the setting at an index, or nil if it's scrolled out of view.
+    func cell(of index: Int) -> Rect? {
+      guard (0..<count).contains(index - first) else { return nil }
+      let (column, row) = (index - first).quotientAndRemainder(dividingBy: room.height)
       return Rect(x: room.x + column * width, y: room.y + row, width: width, height: 1)
     }
   }
@@ -154,8 +156,8 @@ extension ParameterSchema {
     case (.bool(let isOn), _): stepped = .bool(!isOn)
     case (.int(let number), _): stepped = .int(next(number))
     case (.time(let time), _): stepped = .time(.milliseconds(next(Int(time.inMicroseconds / 1_000))))
-    case (.text(let word), .symbol(let words)):
-      stepped = .text(words.cycle(from: word, by: step) ?? word)
+    case (.text(let choice), .symbol(let choices)):
+      stepped = .text(choices.cycle(from: choice, by: step) ?? choice)
     default: return nil
     }
     return isInRange(stepped) ? stepped : nil

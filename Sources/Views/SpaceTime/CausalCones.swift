@@ -1,28 +1,31 @@
 import Engine
 
-/// What an event can have been caused by, and what it can cause, as far as the run has come: along each
-/// node's own events, and from each message's send to its receipts.
+/// An event's causal past and future under the happens-before relation, which follows each node's own events
+/// and goes from each send to its receives.
 ///
-/// What it can cause is followed from the event on, also where a picture begins later; what can have caused
-/// it is looked for as far back as a picture goes.
+/// The future is computed from the event to the end of the trace, even if the diagram starts later. The past
+/// is only computed as far back as the diagram goes.
 package struct CausalCones: Sendable {
   private(set) var past = Cone(.send)
   private(set) var future = Cone(.receive)
   private var event: TraceEvent?
   private var generation = -1
-  /// The records that are not read yet: before the first, and from the second on.
+  /// The earliest trace index that has been added to the past.
   private var first = 0
+  /// The next trace index to add to the future.
   private var next = 0
 
   package init() {}
 
-  /// One of the two.
+  /// The causal past or the causal future of an event.
   struct Cone: Sendable {
+    /// The trace indices of the events in the cone.
     private(set) var events: Set<Int> = []
-    /// When each node's line came into it.
+    /// The time at which the cone first reaches each node, going away from the event.
     private(set) var entries: [NodeID: Instant] = [:]
     private var messages: Set<MessageName> = []
-    /// The end of a message at which the cone comes upon it; it leaves by the other.
+    /// The kind of event through which a message brings the cone to another node: the send for the past, and
+    /// the receive for the future.
     private let entrance: TraceView.Kind
 
     init(_ entrance: TraceView.Kind) { self.entrance = entrance }
@@ -33,18 +36,21 @@ package struct CausalCones: Sendable {
       let exit: TraceView.Kind = entrance == .send ? .receive : .send
       if event.kind == exit, let message = event.message { messages.insert(message.original) }
     }
+
     fileprivate mutating func add(_ event: TraceEvent) {
       guard event.isCounted, isReached(event) else { return }
       events.insert(event.index)
       begin(with: event)
     }
+
     private func isReached(_ event: TraceEvent) -> Bool {
       if let node = event.node, entries[node] != nil { return true }
-      return event.kind == entrance && event.message.map { messages.contains($0.original) } ?? false
+      guard event.kind == entrance, let message = event.message else { return false }
+      return messages.contains(message.original)
     }
   }
 
-  /// Reads what is new; all anew where another event is meant, or what happens has become something else.
+  /// Adds any new events to the future, or starts over if the event or the generation has changed.
   package mutating func follow(_ event: TraceEvent, in world: any World, generation: Int) {
     if event != self.event || generation != self.generation {
       self = CausalCones()
@@ -60,7 +66,8 @@ package struct CausalCones: Sendable {
       next += 1
     }
   }
-  /// Looks so far back for what can have caused the event.
+
+  /// Extends the past back to a trace index.
   mutating func extend(backTo index: Int, in world: any World) {
     while first > index {
       first -= 1

@@ -49,9 +49,9 @@ struct CausalityExercise: Sendable {
     return nil
   }
 
-  /// Judges how the learner has ordered the picks, and explains the true order.
+  /// Checks how the learner has ordered the picks, and explains the true order.
   ///
-  /// - Parameter asked: the events that the page asks about.
+  /// - Parameter lessonEvents: the events that the page asks about.
   mutating func answer(
     _ order: CausalOrder, stamps: Stamps, asked: EventFinder, in context: ViewContext
   ) -> [Intent] {
@@ -61,25 +61,26 @@ struct CausalityExercise: Sendable {
       return [.say("Pick two events first (t, arrows, Enter), or name them: label n1 3 n2 5 before.")]
     }
     let causality = Causality(world, from: picks[0].index, to: picks[1].index)
-    let truth = causality.order(picks[0].index, picks[1].index)
-    isSolved = order == truth
+    let actualOrder = causality.order(picks[0].index, picks[1].index)
+    isSolved = order == actualOrder
     var intents: [Intent] = []
     if let first = world.name(of: picks[0]), let second = world.name(of: picks[1]) {
       intents.append(.note(.label(EventLabel(first, second, order))))
     }
-    let reason = reason(for: truth, picks, causality, stamps: stamps, in: context)
+    let reason = reason(for: actualOrder, picks, causality, stamps: stamps, in: context)
     guard isSolved else { return intents + [.say("No: \(reason)", hint: StatusHint.labelsAgain)] }
     let aside = areAsked(picks, asked, in: context) ? "" : " The page asks about other events."
     return intents + [.say("Right: \(reason)\(aside)")]
   }
 
-  /// Returns whether each pick shares a dot with an event that the page asks about, if it asks about any.
-  private func areAsked(_ picks: [TraceEvent], _ asked: EventFinder, in context: ViewContext) -> Bool {
+  /// Returns whether each pick has the same node and time as an event that the page asks about. Returns true
+  /// if the page doesn't ask about any.
+  private func areAsked(_ picks: [TraceEvent], _ lessonEvents: EventFinder, in context: ViewContext) -> Bool {
     // The finder is only kept current while the diagram is visible.
-    var asked = asked
-    asked.follow(
+    var finder = lessonEvents
+    finder.follow(
       context.world, names: context.lesson?.layout.events ?? [], generation: context.session.generation)
-    let events = asked.events.compactMap { $0 }
+    let events = finder.events.compactMap { $0 }
     return events.isEmpty
       || picks.allSatisfy { pick in events.contains { $0.node == pick.node && $0.time == pick.time } }
   }
@@ -92,19 +93,20 @@ struct CausalityExercise: Sendable {
       let a = picks[0].lamport
       let b = picks[1].lamport
       let isMisleading = a != b && stamps == .lamport
-      let numbers = isMisleading ? ", although \(a) \(a < b ? "<" : ">") \(b) in Lamport time" : ""
-      return "A and B are concurrent: no chain of messages leads from one to the other\(numbers)."
+      let caveat = isMisleading ? ", although \(a) \(a < b ? "<" : ">") \(b) in Lamport time" : ""
+      return "A and B are concurrent: no chain of messages leads from one to the other\(caveat)."
     }
     let (first, second) = order == .before ? (picks[0], picks[1]) : (picks[1], picks[0])
-    let names = order == .before ? "A is before B" : "A is after B"
+    let conclusion = order == .before ? "A is before B" : "A is after B"
     let chain = causality.chain(from: first.index, to: second.index) ?? []
     guard !chain.isEmpty else {
       let node = first.node.map(context.roster.name) ?? "it"
-      return "\(names): both happened on \(node), one after the other."
+      return "\(conclusion): both happened on \(node), one after the other."
     }
-    let shown = chain.prefix(3).map(context.text.print).joined(separator: ", then ")
+    let messages = chain.prefix(3).map(context.text.print).joined(separator: ", then ")
     let more = chain.count > 3 ? " and \(chain.count - 3) more" : ""
     let (from, to) = order == .before ? ("A", "B") : ("B", "A")
-    return "\(names): \(shown)\(more) \(chain.count == 1 ? "carries" : "carry") what \(from) did to \(to)."
+    return
+      "\(conclusion): \(messages)\(more) \(chain.count == 1 ? "carries" : "carry") what \(from) did to \(to)."
   }
 }

@@ -2,50 +2,55 @@ import Engine
 import TUI
 import Wording
 
-/// A snapshot that was drawn through the diagram, with what it shows.
+/// A snapshot that the learner has drawn across the diagram, together with the state it captures.
 package struct DrawnSnapshot: Sendable {
   package let snapshot: GlobalSnapshot
   package let content: GlobalSnapshot.Content
-  /// The last event of each node in it. By these, a run is known in which they have not happened.
+  /// The last event of each node in the snapshot, used to detect a rewind or a different run.
   private let events: [TraceEvent]
 
-  /// nil if the snapshot is none of this run.
+  /// Returns nil if the snapshot doesn't belong to this run.
   package init?(_ snapshot: GlobalSnapshot, in world: any World) {
     guard let content = snapshot.content(in: world) else { return nil }
     self.snapshot = snapshot
     self.content = content
     events = snapshot.events.compactMap(world.event)
   }
+
+  /// Returns the snapshot, or nil if any of its events has been undone or rewound.
   package func shown(in world: any World) -> DrawnSnapshot? {
     events.allSatisfy { world.present($0) != nil } ? self : nil
   }
 }
 
 extension World {
-  /// The event, where it is one of this run and has happened.
+  /// Returns the event if it's still in the trace, or nil if it has been undone or rewound.
   package func present(_ event: TraceEvent) -> TraceEvent? {
     event.index < traceCount && traceEvent(event.index) == event ? event : nil
   }
 }
 
 extension SpaceTimePicture {
-  /// The line of the snapshot: behind the last event of each node in it, and as straight as it can be.
+  /// Draws the snapshot's line just after each node's last included event, keeping it as straight as
+  /// possible.
   func drawSnapshot(on canvas: inout Canvas) {
     guard let snapshot = pane.snapshot else { return }
     let times = snapshot.content.times
-    let straight = (times.map(scale.place).max() ?? 0) + 1
+    let straightPosition = (times.map(scale.place).max() ?? 0) + 1
     let style = theme.style(snapshot.content.isConsistent ? .good : .bad).adding(.bold)
     var cells: [Point] = []
     for (node, time) in times.enumerated() {
       guard let lane = scale.lane(of: NodeID(node)) else { continue }
       let next = chronicle.events.first { $0.node == NodeID(node) && $0.time > time }
       if pane.drawsSnapshot { run(lane, scale.start, min(time, scale.end), heavy, style, &canvas) }
-      let place = max(scale.place(time) + 1, min(straight, next.map { scale.place($0.time) - 1 } ?? straight))
+      let position = max(
+        scale.place(time) + 1,
+        min(straightPosition, next.map { scale.place($0.time) - 1 } ?? straightPosition))
       cells.append(
-        scale.isVertical ? Point(scale.line(lane), place) : Point(place, scale.line(lane)))
+        scale.isVertical ? Point(scale.line(lane), position) : Point(position, scale.line(lane)))
     }
     var layers = LineLayers(scale.room, theme.glyphs)
-    // Twice as thick as a message.
+    // Draw the line twice, one dot apart, so that it's thicker than a message.
     for shift in 0...1 {
       layers.add(
         cells.map { cell in

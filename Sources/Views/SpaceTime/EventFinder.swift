@@ -1,11 +1,11 @@
 import Engine
 
-/// Events by the names that their nodes count them by, found in a trace as it grows.
+/// Finds events by name, such as `n2 5` for the fifth event on n2, as the trace grows.
 ///
-/// A run that goes back in time keeps what was found: the same future has the same events.
+/// Rewinding keeps the results, because replaying the same run produces the same events.
 package struct EventFinder: Sendable {
   private(set) var names: [EventName] = []
-  /// The event of each name; nil while it has not happened.
+  /// The event for each name, or nil if it hasn't happened yet.
   package private(set) var events: [TraceEvent?] = []
   private var counts: [Int] = []
   private var count = 0
@@ -13,7 +13,7 @@ package struct EventFinder: Sendable {
 
   package init() {}
 
-  /// Reads what is new; all anew where other events are asked for, or what happens has become something else.
+  /// Scans any new events, or starts over if the names or the generation have changed.
   package mutating func follow(_ world: any World, names: [EventName], generation: Int) {
     if generation != self.generation || names != self.names {
       self = EventFinder()
@@ -28,9 +28,9 @@ package struct EventFinder: Sendable {
       count += 1
       guard event.isCounted, let node = event.node, counts.indices.contains(node.index) else { continue }
       counts[node.index] += 1
-      for (place, name) in names.enumerated()
+      for (index, name) in names.enumerated()
       where name.number == counts[node.index] && world.roster.id(named: name.node) == node {
-        events[place] = event
+        events[index] = event
       }
     }
   }

@@ -1,49 +1,56 @@
 import TUI
 
-/// Lines in several styles, drawn with dots where the terminal has braille and with strokes where it has not.
+/// Collects lines in one layer per style. They're drawn with braille dots if the terminal supports them, and
+/// with box-drawing characters otherwise.
 struct LineLayers {
   private let rect: Rect
   private let glyphs: GlyphLevel
   private var dots: [(style: Style, dots: DotCanvas)] = []
-  private var strokes: [(style: Style, cells: [(place: Point, sign: Unicode.Scalar)])] = []
+  private var strokes: [(style: Style, cells: [(point: Point, symbol: Unicode.Scalar)])] = []
 
   init(_ rect: Rect, _ glyphs: GlyphLevel) {
     self.rect = rect
     self.glyphs = glyphs
   }
 
-  /// Adds lines from point to point, in dots.
+  /// Adds a polyline. The points are in braille dots, of which a cell has 2 across and 4 down.
   mutating func add(_ points: [Point], _ style: Style) {
-    guard glyphs == .braille else { return stroke(points.map { Point($0.x >> 1, $0.y >> 2) }, style) }
-    let place = dots.firstIndex { $0.style == style } ?? dots.count
-    if place == dots.count { dots.append((style, DotCanvas(rect, glyphs: glyphs))) }
-    for (from, to) in zip(points, points.dropFirst()) { dots[place].dots.line(from: from, to: to) }
+    guard glyphs == .braille else {
+      stroke(points.map { Point($0.x >> 1, $0.y >> 2) }, style)
+      return
+    }
+    let layer = dots.firstIndex { $0.style == style } ?? dots.count
+    if layer == dots.count { dots.append((style, DotCanvas(rect, glyphs: glyphs))) }
+    for (from, to) in zip(points, points.dropFirst()) { dots[layer].dots.line(from: from, to: to) }
   }
 
   private mutating func stroke(_ cells: [Point], _ style: Style) {
-    let place = strokes.firstIndex { $0.style == style } ?? strokes.count
-    if place == strokes.count { strokes.append((style, [])) }
+    let layer = strokes.firstIndex { $0.style == style } ?? strokes.count
+    if layer == strokes.count { strokes.append((style, [])) }
     for (from, to) in zip(cells, cells.dropFirst()) {
       let line = Self.line(from, to)
       for (index, cell) in line.enumerated() where rect.contains(cell) {
-        strokes[place].cells.append((cell, Self.sign(index, in: line)))
+        strokes[layer].cells.append((cell, Self.sign(index, in: line)))
       }
     }
   }
-  /// The stroke that leads from a cell to the next; from the last one, as it was reached.
+
+  /// Returns the character for the segment from a cell to the next. The last cell repeats the previous one.
   private static func sign(_ index: Int, in line: [Point]) -> Unicode.Scalar {
     let first = min(index, line.count - 2)
     guard first >= 0 else { return "│" }
-    let x = line[first + 1].x - line[first].x
-    let y = line[first + 1].y - line[first].y
-    if x == 0 { return "│" }
-    if y == 0 { return "╌" }
-    return x * y > 0 ? "╲" : "╱"
+    let dx = line[first + 1].x - line[first].x
+    let dy = line[first + 1].y - line[first].y
+    if dx == 0 { return "│" }
+    if dy == 0 { return "╌" }
+    return dx * dy > 0 ? "╲" : "╱"
   }
-  /// The cells between two, both included, no more than a screen is large.
+
+  /// Returns the cells on a straight line, including both ends, or none if it's far longer than any screen.
   private static func line(_ from: Point, _ to: Point) -> [Point] {
     let count = max(abs(to.x - from.x), abs(to.y - from.y))
-    guard count > 0, count < 2000 else { return count == 0 ? [from] : [] }
+    guard count > 0 else { return [from] }
+    guard count < 2000 else { return [] }
     return (0...count).map { step in
       Point(
         from.x + ((to.x - from.x) * step * 2 + count) / (count * 2),
@@ -51,15 +58,16 @@ struct LineLayers {
     }
   }
 
-  /// Draws them where nothing else is; those in the styles of `last` below the others.
+  /// Draws the lines on empty cells only, so the layers whose styles are in `backgroundStyles`, which are
+  /// drawn last, appear to be behind the others.
   func draw(on canvas: inout Canvas, last: [Style]) {
-    for isLast in [false, true] {
-      for layer in dots where last.contains(layer.style) == isLast {
+    for isBackground in [false, true] {
+      for layer in dots where last.contains(layer.style) == isBackground {
         layer.dots.draw(on: &canvas, style: layer.style)
       }
-      for layer in strokes where last.contains(layer.style) == isLast {
-        for (place, sign) in layer.cells where canvas[place].scalar == " " {
-          canvas[place] = Cell(sign, layer.style)
+      for layer in strokes where last.contains(layer.style) == isBackground {
+        for (point, symbol) in layer.cells where canvas[point].scalar == " " {
+          canvas[point] = Cell(symbol, layer.style)
         }
       }
     }

@@ -21,7 +21,7 @@ struct SnapshotExercise: Sendable {
   /// Returns the line, unless its events have been undone or rewound.
   func line(in world: any World) -> DrawnSnapshot? { drawn?.shown(in: world) }
 
-  /// Draws a snapshot, and says whether it's consistent.
+  /// Draws a snapshot, and reports whether it's consistent.
   mutating func draw(_ snapshot: GlobalSnapshot, in context: ViewContext) -> [Intent] {
     guard let line = DrawnSnapshot(snapshot, in: context.world) else {
       return [.say(Self.problem(snapshot, in: context.world))]
@@ -40,22 +40,23 @@ struct SnapshotExercise: Sendable {
     return draw(snapshot, in: context)
   }
 
+  /// Explains why a snapshot doesn't fit the run.
   private static func problem(_ snapshot: GlobalSnapshot, in world: any World) -> String {
     let nodes = world.roster.nodes
     let names = snapshot.events.map(\.node)
-    if let other = names.first(where: { !nodes.contains($0) }) {
-      return unknownName("No node is called", other, among: nodes)
+    if let unknown = names.first(where: { !nodes.contains($0) }) {
+      return unknownName("No node is called", unknown, among: nodes)
     }
     if let missing = nodes.first(where: { name in !names.contains(name) }) {
       return "A snapshot needs one event per node: \(missing) is missing."
     }
-    guard let early = snapshot.events.first(where: { world.event($0) == nil }) else {
+    guard let futureEvent = snapshot.events.first(where: { world.event($0) == nil }) else {
       return "A snapshot can list each node only once."
     }
-    return "\(early.node) has no event \(early.number) yet."
+    return "\(futureEvent.node) has no event \(futureEvent.number) yet."
   }
 
-  /// Says whether a snapshot is consistent, and adds up the system's conserved quantity in it.
+  /// Describes whether a snapshot is consistent, and totals the system's conserved quantity in it.
   private static func sentence(_ content: GlobalSnapshot.Content, in context: ViewContext) -> String {
     var verdict =
       content.span == .zero

@@ -1,38 +1,44 @@
 import Engine
 
-/// The part of a run that a space-time diagram shows: events, messages, and how the nodes were.
+/// The events, messages and outages in the time window that a space-time diagram shows.
 struct SpaceTimeEvents {
-  /// The way of a message, as far as it is known.
+  /// The path that a message has taken so far.
   struct Arrow {
+    /// The message's state at the end of the arrow.
     enum End: Equatable {
+      /// Delivered by the event at this trace index.
       case received(Int)
-      /// It was lost there, or will be.
       case lost(LossReason)
-      /// Under way; where it is going to be, if nothing stops it.
+      /// In flight, and due to arrive unless something stops it.
       case flying(due: Instant)
       case held, clogged, blocked(due: Instant)
-      /// It has arrived at a node that has no time for it.
+      /// Waiting to be processed, because the receiver is busy or delivery is manual.
       case waiting
     }
+
     var name: MessageName
     var start: Instant
-    /// The index of its send, where that was read.
+    /// The trace index of the send, or nil if it's outside the range that was read.
     var sent: Int?
     var finish: Instant
     var end: End
-    /// How far it came, 0 to 1.
+    /// The fraction of the distance covered, from 0 to 1.
     var progress = 1.0
-    /// Whether it was lost as it left, or soon after.
-    var isLostEarly: Bool { if case .lost = end { progress <= Self.early } else { false } }
-    static let early = 0.3
-    /// Where it stood still: since when, until when, and how far it was, 0 to 1.
+    /// The intervals during which the message was held, each with its progress at the time.
     var stops: [(from: Instant, to: Instant, progress: Double)] = []
+
+    /// Whether the message was lost as it was sent, or soon after.
+    var isLostEarly: Bool { if case .lost = end { progress <= Self.early } else { false } }
+
+    /// The progress at which a message is drawn if it's lost as soon as it's sent.
+    static let early = 0.3
   }
-  /// A node that does not run for a while.
+
+  /// An interval during which a node is crashed or frozen.
   struct Pause: Equatable {
     var node: NodeID
     var from: Instant
-    /// Nil while it lasts.
+    /// When the node resumed, or nil if it hasn't yet.
     var to: Instant?
     var isCrash: Bool
   }
@@ -41,23 +47,24 @@ struct SpaceTimeEvents {
   private(set) var arrows: [Arrow] = []
   private(set) var pauses: [Pause] = []
 
-  /// How many records are read at most, and how many around them for messages that cross the window's sides.
+  /// The maximum number of events to read within the window.
   static let limit = 1200
+  /// The number of extra events to read on each side, to find messages that cross the window's edges.
   static let margin = 300
 
-  /// Reads what lies between two instants of the run, up to its present.
+  /// Reads the events between two instants. With a viewpoint, it keeps only that node's events.
   init(_ world: any World, from start: Instant, to end: Instant, viewpoint: NodeID? = nil) {
     let count = world.traceCount
     let last = world.firstTraceIndex(after: end)
     let first = max(world.firstTraceIndex(after: start - .microseconds(1)), last - Self.limit)
-    let read = (max(0, first - Self.margin)..<min(count, last + Self.margin)).map(world.traceEvent)
-    events = read.filter { (first..<last).contains($0.index) && $0.isCounted }
+    let records = (max(0, first - Self.margin)..<min(count, last + Self.margin)).map(world.traceEvent)
+    events = records.filter { (first..<last).contains($0.index) && $0.isCounted }
     if let viewpoint {
       events.removeAll { $0.node != viewpoint }
       return
     }
     let holds = readCommands(world, since: start)
-    readArrows(read, world, isCut: last + Self.margin < count)
+    readArrows(records, world, isCut: last + Self.margin < count)
     for index in arrows.indices {
       arrows[index].stops = holds.filter { $0.name == arrows[index].name }.compactMap { hold in
         stop(hold.from, hold.to, on: arrows[index], now: world.now)
@@ -67,43 +74,43 @@ struct SpaceTimeEvents {
 
   // MARK: Messages
 
-  private mutating func readArrows(_ read: [TraceEvent], _ world: any World, isCut: Bool) {
+  private mutating func readArrows(_ records: [TraceEvent], _ world: any World, isCut: Bool) {
     var sends: [MessageName: TraceEvent] = [:]
-    var open: [MessageName] = []
-    var arrived: Set<MessageName> = []
+    var sentNames: [MessageName] = []
+    var accountedFor: Set<MessageName> = []
     let flights = world.flights
-    for event in read {
+    for event in records {
       guard let name = event.message else { continue }
       let send = sends[name.original]
       switch event.kind {
       case .send:
         sends[name] = event
-        open.append(name)
+        sentNames.append(name)
       case .receive:
-        arrived.insert(name)
+        accountedFor.insert(name)
         guard let send else { continue }
         arrows.append(
           Arrow(
             name: name, start: send.time, sent: send.index, finish: event.time, end: .received(event.index)))
       case .lost:
-        arrived.insert(name)
+        accountedFor.insert(name)
         guard let send else { continue }
-        let usual = Self.usual(name, world)
-        let share = Double((event.time - send.time).inMicroseconds) / Double(max(1, usual))
+        let delay = Self.usual(name, world)
+        let fraction = Double((event.time - send.time).inMicroseconds) / Double(max(1, delay))
         arrows.append(
           Arrow(
             name: name, start: send.time, sent: send.index, finish: event.time,
             end: .lost(world.traceLine(event.index).loss ?? .chance),
-            progress: min(0.85, max(Arrow.early, share))))
+            progress: min(0.85, max(Arrow.early, fraction))))
       default: break
       }
     }
     for flight in flights {
-      arrived.insert(flight.name)
+      accountedFor.insert(flight.name)
       arrows.append(arrow(flight, sends[flight.name.original], world))
     }
     guard !isCut else { return }
-    for name in open where !arrived.contains(name) {
+    for name in sentNames where !accountedFor.contains(name) {
       guard let send = sends[name] else { continue }
       let arrival = send.time + .microseconds(Self.usual(name, world))
       arrows.append(
@@ -130,31 +137,32 @@ struct SpaceTimeEvents {
     return arrow
   }
 
-  /// How long a message takes on its link as it is now, in microseconds.
+  /// Returns the typical delay of a message's link under the current settings, in microseconds.
   private static func usual(_ name: MessageName, _ world: any World) -> Int64 {
     max(1, world.link(from: name.from, to: name.to).delay.typical)
   }
 
-  /// Where a held message stood: it moves evenly before and after.
+  /// Returns where along its arrow a message was held, assuming a constant speed before and after. Returns
+  /// nil if the hold didn't start while the message was in flight.
   private func stop(_ from: Instant, _ to: Instant?, on arrow: Arrow, now: Instant) -> (
     from: Instant, to: Instant, progress: Double
   )? {
     guard from >= arrow.start, from <= arrow.finish else { return nil }
     let end = min(to ?? now, arrow.finish)
-    let moving = (arrow.finish - arrow.start).inMicroseconds - (end - from).inMicroseconds
-    let before = Double((from - arrow.start).inMicroseconds)
+    let movingTime = (arrow.finish - arrow.start).inMicroseconds - (end - from).inMicroseconds
+    let timeBeforeHold = Double((from - arrow.start).inMicroseconds)
     if case .held = arrow.end { return (from, end, arrow.progress) }
-    return (from, end, moving > 0 ? min(1, before / Double(moving)) * arrow.progress : 0)
+    return (from, end, movingTime > 0 ? min(1, timeBeforeHold / Double(movingTime)) * arrow.progress : 0)
   }
 
   // MARK: Commands
 
   private typealias Hold = (name: MessageName, from: Instant, to: Instant?)
 
-  /// How many commands are looked at, newest first.
+  /// The number of recent commands to read.
   private static let commandLimit = 100
 
-  /// Crashes, freezes and holds, from the commands of the run.
+  /// Collects crashes and freezes from the run's commands, and returns the message holds.
   private mutating func readCommands(_ world: any World, since start: Instant) -> [Hold] {
     var holds: [Hold] = []
     let count = world.landmarkCount
@@ -165,20 +173,20 @@ struct SpaceTimeEvents {
       switch fault {
       case .hold(let name): holds.append((name, line.time, nil))
       case .release(let name), .deliver(let name), .drop(let name):
-        if let place = holds.lastIndex(where: { $0.name == name && $0.to == nil }) {
-          holds[place].to = line.time
+        if let openHold = holds.lastIndex(where: { $0.name == name && $0.to == nil }) {
+          holds[openHold].to = line.time
         }
       default: note(fault, at: line.time, now: world.now)
       }
     }
-    pauses.removeAll { pause in pause.to.map { $0 < start } ?? false }
+    pauses.removeAll { ($0.to ?? start) < start }
     return holds
   }
 
   private mutating func note(_ fault: Fault, at time: Instant, now: Instant) {
     switch fault {
     case .crash(let node, _):
-      guard current(node).map({ !pauses[$0].isCrash }) ?? true else { return }
+      if let index = current(node), pauses[index].isCrash { return }
       end(node, at: time)
       pauses.append(Pause(node: node, from: time, to: nil, isCrash: true))
     case .freeze(let node, let length):
@@ -190,19 +198,21 @@ struct SpaceTimeEvents {
     default: break
     }
   }
-  /// The pause in which a node is, among those that were read.
+
+  /// Returns the index of a node's ongoing outage, if it has one.
   private func current(_ node: NodeID) -> Int? { pauses.lastIndex { $0.node == node && $0.to == nil } }
+
   private mutating func end(_ node: NodeID, at time: Instant) {
-    if let place = current(node) {
-      pauses[place].to = time
-    } else if let place = pauses.lastIndex(where: { $0.node == node && $0.to.map { $0 > time } ?? false }) {
-      pauses[place].to = time
+    if let index = current(node) {
+      pauses[index].to = time
+    } else if let index = pauses.lastIndex(where: { $0.node == node && ($0.to ?? time) > time }) {
+      pauses[index].to = time
     }
   }
 }
 
 extension World {
-  /// The index of the first record after an instant; the number of records where there is none.
+  /// Returns the index of the first event after an instant, or `traceCount` if there is none.
   package func firstTraceIndex(after time: Instant) -> Int {
     (0..<traceCount).partitioningIndex { traceEvent($0).time > time }
   }

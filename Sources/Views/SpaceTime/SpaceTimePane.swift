@@ -2,35 +2,38 @@ import Engine
 import TUI
 import Wording
 
-/// The run as a space-time diagram: a line for each node and client, time along it, and every message from
-/// its send to its receipt. An event that is selected shades what can have caused it and what it can cause.
+/// Draws the run as a space-time diagram, with a lane for each node and client and an arrow for each message.
+/// Selecting an event highlights its causal past and future.
 package struct SpaceTimePane: Pane {
   package var world: any World
   package var theme: Theme
-  /// The index of an event in the trace.
+  /// The trace index of the selected event.
   package var selected: Int?
-  /// Two events at most that are compared, called A and B.
+  /// The trace indices of up to two events being compared, labeled A and B.
   package var picks: [Int]
-  /// Whether it is asked how the two stand to each other.
+  /// Whether the learner is being asked how A and B are ordered.
   package var asks: Bool
-  /// Whose line is in the middle where not all fit.
+  /// The node to center on if not all lanes fit.
   package var node: NodeID?
-  /// Who looks: only the events of this node are shown.
+  /// If set, only this node's events are shown.
   package var viewpoint: NodeID?
-  /// The clock of who looks; nil: true time.
+  /// The viewpoint's clock, or nil to show true time.
   package var own: OwnClock?
   package var wish = TimeScale.Wish()
-  /// The events that a lesson asks about, called a, b and so on.
+  /// The events that the lesson asks about, labeled a, b and so on. An entry is nil if it isn't visible.
   package var asked: [TraceEvent?] = []
-  /// The snapshot that is drawn through the picture, and whether the page asks for one.
+  /// The snapshot that the learner has drawn, if any.
   package var snapshot: DrawnSnapshot?
+  /// Whether the page asks for a snapshot, in which case causal cones aren't shown.
   package var drawsSnapshot = false
   package var isFocused: Bool
-  /// What stands beside events, and where the vectors among it are from.
+  /// The kind of timestamp to show next to events.
   package var stamps = Stamps.lamport
+  /// The source of vector timestamps.
   package var log = StampLog()
-  /// Of the selected event, as far as they are known, and of which course of the run.
+  /// The selected event's causal cones, as far as they've been computed.
   package var cones = CausalCones()
+  /// The session's generation, which tells whether `cones` is stale.
   package var generation = 0
 
   package init(
@@ -51,13 +54,13 @@ package struct SpaceTimePane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
-      let (room, legend) = places(in: rect)
-      let scale = scale(in: room)
+      let (area, legend) = places(in: rect)
+      let scale = scale(in: area)
       frame(scale).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      if room.width >= 12, room.height >= 3, !scale.lanes.isEmpty {
-        canvas.clipped(to: room) { canvas in
+      if area.width >= 12, area.height >= 3, !scale.lanes.isEmpty {
+        canvas.clipped(to: area) { canvas in
           var picture = SpaceTimePicture(self, scale)
-          picture.draw(on: &canvas, in: room)
+          picture.draw(on: &canvas, in: area)
         }
         drawLegend(on: &canvas, in: legend)
       }
@@ -65,29 +68,30 @@ package struct SpaceTimePane: Pane {
     }
   }
 
-  /// The event that is drawn at a place.
+  /// Returns the event that's drawn at a point.
   package func event(at point: Point, in rect: Rect) -> TraceEvent? {
-    let (room, _) = places(in: rect)
-    let scale = scale(in: room)
-    guard room.width >= 12, room.height >= 3, !scale.lanes.isEmpty else { return nil }
+    let (area, _) = places(in: rect)
+    let scale = scale(in: area)
+    guard area.width >= 12, area.height >= 3, !scale.lanes.isEmpty else { return nil }
     return SpaceTimePicture(self, scale).event(at: point)
   }
-  /// The room of the picture, and of the line that says what its signs mean.
-  func places(in rect: Rect) -> (room: Rect, legend: Rect) {
+
+  /// Returns the areas of the diagram and of its legend, which is empty unless an event is selected.
+  func places(in rect: Rect) -> (diagram: Rect, legend: Rect) {
     let inside = rect.inset(by: 1)
-    let room = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
-    if chosen != nil, room.height >= 8 { return room.split(bottom: 1) }
-    return (room, Rect(x: 0, y: 0, width: 0, height: 0))
+    let area = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
+    if chosen != nil, area.height >= 8 { return area.split(bottom: 1) }
+    return (area, Rect(x: 0, y: 0, width: 0, height: 0))
   }
 
-  /// The selected event, where it is still in the trace.
+  /// The selected event, if it's still in the trace and visible from the viewpoint.
   var chosen: TraceEvent? {
     guard let selected, (0..<world.traceCount).contains(selected) else { return nil }
     let event = world.traceEvent(selected)
     return viewpoint == nil || event.node == viewpoint ? event : nil
   }
 
-  /// What the selected event can have to do with, of what is shown.
+  /// Returns an event's causal cones, with the past extended back to the trace index `first`.
   func cones(of event: TraceEvent, backTo first: Int?) -> CausalCones {
     var cones = cones
     cones.follow(event, in: world, generation: generation)
@@ -95,8 +99,8 @@ package struct SpaceTimePane: Pane {
     return cones
   }
 
-  package func scale(in room: Rect) -> TimeScale {
-    TimeScale(world, in: room, focus: chosen?.node ?? node, wish)
+  package func scale(in area: Rect) -> TimeScale {
+    TimeScale(world, in: area, focus: chosen?.node ?? node, wish)
   }
 
   private func frame(_ scale: TimeScale) -> Frame {
@@ -108,36 +112,38 @@ package struct SpaceTimePane: Pane {
       note = asks ? "A and B: 1 before · 2 after · 3 concurrent" : "arrows event · enter pick · ( ) scale"
       if drawsSnapshot { note = "arrows event · enter puts the line after it · ( ) scale" }
     }
-    let hidden = world.roster.count - scale.lanes.count
+    let hiddenCount = world.roster.count - scale.lanes.count
     let right = "time \(arrow) \(brief(.microseconds(scale.perCell)))/\(cell)"
     return theme.frame(
-      title, right: hidden > 0 ? "\(hidden) more · \(right)" : right, note: note, isFocused: isFocused)
+      title, right: hiddenCount > 0 ? "\(hiddenCount) more · \(right)" : right, note: note,
+      isFocused: isFocused)
   }
 
-  /// What the signs mean, and which event is selected.
+  /// Draws a description of the selected event and a key to the symbols.
   private func drawLegend(on canvas: inout Canvas, in rect: Rect) {
-    guard let chosen, !rect.isEmpty else { return }
+    guard let event = chosen, !rect.isEmpty else { return }
     let muted = theme.style(.muted)
-    let words = world.traceLine(chosen.index).sentence
-    let stamp = stampWords(chosen).map { " · \($0)" } ?? ""
-    let what = " \(words.hasSuffix(".") ? String(words.dropLast()) : words)\(stamp)"
+    let sentence = world.traceLine(event.index).sentence
+    let stamp = stampWords(event).map { " · \($0)" } ?? ""
+    let summary = " \(sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence)\(stamp)"
     if drawsSnapshot {
-      let words = what.fitted(to: rect.width - 1)
-      canvas.write([Span("◆", current), Span(words)], at: Point(rect.x, rect.y), width: rect.width)
+      let text = summary.fitted(to: rect.width - 1)
+      canvas.write([Span("◆", current), Span(text)], at: Point(rect.x, rect.y), width: rect.width)
       return
     }
-    let signs = [
+    let key = [
       Span("■", past), Span(" past  ", muted), Span("►", future), Span(" future  ", muted), Span("○", muted),
       Span(" concurrent", muted),
     ]
-    let tail = signs.map(\.text.columns).reduce(0, +)
-    let room = rect.width - tail - 3
-    if room >= 14 {
+    let keyWidth = key.map(\.text.columns).reduce(0, +)
+    let summaryWidth = rect.width - keyWidth - 3
+    if summaryWidth >= 14 {
       canvas.write(
-        [Span("◆", current), Span(what.fitted(to: room))], at: Point(rect.x, rect.y), width: room + 1)
-      canvas.write(signs, at: Point(rect.maxX - tail, rect.y), width: tail)
+        [Span("◆", current), Span(summary.fitted(to: summaryWidth))], at: Point(rect.x, rect.y),
+        width: summaryWidth + 1)
+      canvas.write(key, at: Point(rect.maxX - keyWidth, rect.y), width: keyWidth)
     } else {
-      canvas.write([Span("◆ this  ", current)] + signs, at: Point(rect.x, rect.y), width: rect.width)
+      canvas.write([Span("◆ this  ", current)] + key, at: Point(rect.x, rect.y), width: rect.width)
     }
   }
 
@@ -150,7 +156,8 @@ package struct SpaceTimePane: Pane {
     case .vector: log.stamp(of: event).map { brief(.clock($0)) }
     }
   }
-  /// The same with the name of the clock.
+
+  /// Returns the timestamp with the kind of clock, such as `Lamport 7`.
   package func stampWords(_ event: TraceEvent) -> String? {
     stamp(event).map { (stamps == .lamport ? "Lamport " : "vector ") + $0 }
   }

@@ -22,7 +22,7 @@ struct SpaceTimePanel: Panel {
     ],
     commands: [.scale, .label, .snapshot])
 
-  /// The most events that one key press scans.
+  /// The maximum number of events that one key press scans.
   private static let scanLimit = 50_000
 
   /// Whether the time axis is rotated from the direction that suits the panel's shape.
@@ -43,6 +43,7 @@ struct SpaceTimePanel: Panel {
   private struct Playhead: Equatable, Sendable {
     var now: Instant
     var traceCount: Int
+
     init(_ world: any World) {
       now = world.now
       traceCount = world.traceCount
@@ -150,7 +151,7 @@ struct SpaceTimePanel: Panel {
       return [.pause] + causality.answer(label.order, stamps: stamps, asked: asked, in: context)
     case .snapshot where context.viewpoint != nil:
       return [.say("A snapshot needs all nodes. Press V to see them.")]
-    case .snapshot(let given?): return snapshot.draw(given, in: context)
+    case .snapshot(let requested?): return snapshot.draw(requested, in: context)
     case .snapshot(nil):
       guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
       return snapshot.move(to: event, in: context)
@@ -191,8 +192,10 @@ struct SpaceTimePanel: Panel {
   private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
     guard let current = selectedEvent(in: context) else { return selectLatest(in: context) }
     guard scale(in: context).isVertical == move.isVertical else {
-      return nearest(to: current, move.step, in: context).map { select($0, in: context) }
-        ?? [.say("There are no more events in that direction.")]
+      guard let event = nearest(to: current, move.step, in: context) else {
+        return [.say("There are no more events in that direction.")]
+      }
+      return select(event, in: context)
     }
     if let event = next(from: current.index, move.step, in: context, where: { $0.node == current.node }) {
       return select(event, in: context)
@@ -208,8 +211,8 @@ struct SpaceTimePanel: Panel {
   private mutating func selectLatest(in context: ViewContext) -> [Intent] {
     let node = context.selectedNode
     let end = context.world.traceCount
-    let own = next(from: end, -1, in: context) { node == nil || $0.node == node }
-    if let event = own ?? next(from: end, -1, in: context, where: { _ in true }) {
+    let latest = next(from: end, -1, in: context) { node == nil || $0.node == node }
+    if let event = latest ?? next(from: end, -1, in: context, where: { _ in true }) {
       return select(event, in: context)
     }
     guard let viewpoint = context.viewpoint else {

@@ -1,11 +1,11 @@
 import Engine
 
-/// The vector stamp of every event of a run, read from its trace as it grows.
+/// The vector timestamp of every event in a run, computed incrementally from the trace.
 ///
-/// A run that goes back in time keeps what was read: the same future has the same stamps.
+/// Rewinding keeps the timestamps, because replaying the same run produces the same ones.
 package struct StampLog: Sendable {
   private var clocks = VectorStamps(endpoints: 0)
-  /// Stamps one after the other, by the index of the event; those of records that have none are zeros.
+  /// All timestamps, concatenated in trace order. Events without a timestamp are stored as zeros.
   private var entries: [UInt32] = []
   private var count = 0
   private var size = 0
@@ -13,7 +13,7 @@ package struct StampLog: Sendable {
 
   package init() {}
 
-  /// Reads what is new; all anew where what happens has become something else.
+  /// Processes any new events, or starts over if the generation has changed.
   package mutating func follow(_ world: any World, generation: Int) {
     if generation != self.generation {
       self = StampLog()
@@ -30,7 +30,7 @@ package struct StampLog: Sendable {
     }
   }
 
-  /// The stamp of an event that was read and is one of a node.
+  /// Returns an event's timestamp, or nil if it has none or hasn't been processed yet.
   func stamp(of event: TraceEvent) -> [Int]? {
     guard event.isCounted, event.index < count else { return nil }
     let stamp = entries[event.index * size..<(event.index + 1) * size].map(Int.init)

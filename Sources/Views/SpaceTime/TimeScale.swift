@@ -1,143 +1,151 @@
 import Engine
 import TUI
 
-/// Where an instant and an endpoint are in a space-time diagram: a line for each endpoint, and time along it.
+/// Maps times and endpoints to screen coordinates in a space-time diagram. Each endpoint has a lane, and time
+/// runs along the lanes.
 package struct TimeScale {
-  /// Time runs down, and not to the right.
+  /// Whether time runs downward instead of to the right.
   package let isVertical: Bool
-  /// The cells of the lines.
+  /// The area that holds the lanes, without the names and the time axis.
   let room: Rect
-  /// The endpoints that have a line, in order.
+  /// The endpoints whose lanes are visible, in order.
   let lanes: [NodeID]
-  /// The cells from one line to the next, where they are nearest to each other.
+  /// The smallest distance between neighboring lanes, in cells.
   let step: Int
   let start: Instant
-  /// Microseconds of the run in a cell.
   package let perCell: Int64
-  /// How far each line is from the side of the room.
+  /// Each lane's distance from the edge of `area`, in cells.
   private let offsets: [Int]
 
-  /// How much time a picture shows.
+  /// Preferences for the diagram's orientation, zoom and time window.
   package struct Wish: Equatable, Sendable {
-    /// Time runs the other way than the shape of the panel suggests.
+    /// Whether to rotate the time axis from the direction that suits the panel's shape.
     var isTurned = false
-    /// Steps to a coarser scale; below zero to a finer one.
+    /// The number of steps to zoom out. Negative values zoom in.
     package var coarser = 0
-    /// An instant that must be seen; the present otherwise.
+    /// An instant to scroll back to, or nil to follow the current time.
     package var anchor: Instant?
-    /// One that must be seen together with the present.
+    /// An instant that has to be visible together with the current time.
     package var earliest: Instant?
-    /// Only what a node knows.
+    /// Whether the scale may depend only on what a single node could know.
     var isFoggy = false
   }
 
   /// - Parameters:
-  ///   - room: the whole inside of the panel; names and the axis are taken off.
-  ///   - focus: what is in the middle where there is no room for all lines.
-  init(_ world: any World, in inside: Rect, focus: NodeID?, _ wish: Wish = Wish()) {
-    let all = world.roster.ids
-    let count = max(1, all.count)
-    isVertical = Self.isTall(inside, lanes: count) != wish.isTurned
-    let names = all.map { world.roster.name($0).columns }.max() ?? 0
-    let gutter = isVertical ? min(7, inside.width / 4) : min(names, 10, inside.width / 4) + 1
+  ///   - inside: the panel's interior, including the space for names and the time axis.
+  ///   - focus: the node to center on if not all lanes fit.
+  init(_ world: any World, in inside: Rect, focus: NodeID?, _ options: Wish = Wish()) {
+    let ids = world.roster.ids
+    let count = max(1, ids.count)
+    isVertical = Self.isTall(inside, lanes: count) != options.isTurned
+    let nameWidth = ids.map { world.roster.name($0).columns }.max() ?? 0
+    let gutter = isVertical ? min(7, inside.width / 4) : min(nameWidth, 10, inside.width / 4) + 1
     let (_, right) = inside.split(left: gutter)
     let cells = isVertical ? right.split(top: 1).1 : right.split(bottom: 1).0
     room = cells
     let across = max(0, isVertical ? cells.width : cells.height)
-    let fitting = max(0, min(count, across / (isVertical ? 4 : 1)))
-    let begin = min(max(0, (focus?.index ?? 0) - fitting / 2), max(0, count - fitting))
-    lanes = Array(all[min(begin, all.count)..<min(all.count, begin + fitting)])
+    let visibleCount = max(0, min(count, across / (isVertical ? 4 : 1)))
+    let firstLane = min(max(0, (focus?.index ?? 0) - visibleCount / 2), max(0, count - visibleCount))
+    lanes = Array(ids[min(firstLane, ids.count)..<min(ids.count, firstLane + visibleCount)])
     let gaps = Self.gaps(lanes.map(world.roster.isClient), across: across, isVertical: isVertical)
     step = gaps.min() ?? 1
-    let side = max(0, (across - gaps.reduce(0, +) - 1) / 2)
-    offsets = gaps.reduce(into: [side]) { $0.append(($0.last ?? 0) + $1) }
+    let margin = max(0, (across - gaps.reduce(0, +) - 1) / 2)
+    offsets = gaps.reduce(into: [margin]) { $0.append(($0.last ?? 0) + $1) }
 
     let length = Int64(max(1, isVertical ? cells.height : cells.width))
-    let delays = Self.delays(world, isFoggy: wish.isFoggy)
-    var per = Self.perCell(world, delays.least, cells: length, isVertical: isVertical, wish.isFoggy)
+    let delays = Self.delays(world, isFoggy: options.isFoggy)
+    var cellDuration = Self.defaultScale(
+      world, delays.shortest, cells: length, isVertical: isVertical, options.isFoggy)
     let now = world.now.microseconds
-    // Room behind the present for what is usually under way, and no more.
-    func ahead(_ per: Int64) -> Int64 { min(max(1, length / 4), delays.most / per + 2) }
-    if let span = wish.earliest.map({ now - $0.microseconds }) {
-      for _ in 0..<30 where per * max(1, length - ahead(per) - 4) < span { per = Self.ladder(per, 1) }
+    // Leave just enough space after the current time for a typical message in flight.
+    func leadCells(_ cellDuration: Int64) -> Int64 {
+      min(max(1, length / 4), delays.longest / cellDuration + 2)
     }
-    perCell = Self.ladder(per, wish.coarser)
-    let lead = ahead(perCell)
-    var begins = max(0, now - perCell * (length - lead - 1))
-    if let earliest = wish.earliest?.microseconds, wish.coarser == 0 {
-      begins = max(0, min(begins, earliest - 2 * perCell))
+    if let span = options.earliest.map({ now - $0.microseconds }) {
+      for _ in 0..<30 where cellDuration * max(1, length - leadCells(cellDuration) - 4) < span {
+        cellDuration = Self.ladder(cellDuration, 1)
+      }
     }
-    if let anchor = wish.anchor?.microseconds, anchor < begins {
-      begins = max(0, anchor - perCell * length / 4)
+    perCell = Self.ladder(cellDuration, options.coarser)
+    let lead = leadCells(perCell)
+    var startTime = max(0, now - perCell * (length - lead - 1))
+    if let earliest = options.earliest?.microseconds, options.coarser == 0 {
+      startTime = max(0, min(startTime, earliest - 2 * perCell))
     }
-    start = Instant(microseconds: begins / perCell * perCell)
+    if let anchor = options.anchor?.microseconds, anchor < startTime {
+      startTime = max(0, anchor - perCell * length / 4)
+    }
+    start = Instant(microseconds: startTime / perCell * perCell)
   }
 
-  /// Whether time had better run down: in a panel that is high, or where lines have too few rows and time has
-  /// enough of them.
+  /// Returns whether time should run downward. It should in a tall panel, and in one that's too short for
+  /// horizontal lanes but wide enough for vertical ones.
   private static func isTall(_ inside: Rect, lanes: Int) -> Bool {
     let rows = inside.height - 1
     if inside.width < inside.height * 2 { return true }
     return inside.width / lanes >= 9 && (rows < lanes || (rows >= 9 && rows < lanes * 2 - 1))
   }
 
-  /// The cells from each line to the next. Clients, who say little, are nearer to what is beside them.
+  /// Returns the distance in cells from each lane to the next. Clients send few messages, so their lanes get
+  /// less space.
   private static func gaps(_ isClient: [Bool], across: Int, isVertical: Bool) -> [Int] {
     guard isClient.count > 1 else { return [] }
     let count = isClient.count - 1
-    let least = isVertical ? 4 : 1
-    let most = isVertical ? 60 : 12
-    let even = max(least, (across - 1) / count)
-    // What is written beside the outer lines needs room, too.
-    let side = isVertical ? 8 : 1
-    let free = across - 1 - 2 * side
-    guard free / count >= (isVertical ? 14 : 3) else {
-      return Array(repeating: min(most, even), count: count)
+    let minGap = isVertical ? 4 : 1
+    let maxGap = isVertical ? 60 : 12
+    let evenGap = max(minGap, (across - 1) / count)
+    // Leave a margin for the labels next to the outer lanes.
+    let margin = isVertical ? 8 : 1
+    let available = across - 1 - 2 * margin
+    guard available / count >= (isVertical ? 14 : 3) else {
+      return Array(repeating: min(maxGap, evenGap), count: count)
     }
     let weights = zip(isClient, isClient.dropFirst()).map { $0 || $1 ? 1 : 2 }
     let total = weights.reduce(0, +)
-    return weights.map { min(most, max(isVertical ? 12 : 2, free * $0 / total)) }
+    return weights.map { min(maxGap, max(isVertical ? 12 : 2, available * $0 / total)) }
   }
 
-  /// How long a message usually takes where it is fastest, and how long now where it is slowest, in
-  /// microseconds.
-  private static func delays(_ world: any World, isFoggy: Bool) -> (least: Int64, most: Int64) {
+  /// Returns the shortest default delay and the longest current delay between nodes, in microseconds.
+  private static func delays(_ world: any World, isFoggy: Bool) -> (shortest: Int64, longest: Int64) {
     let nodes = world.roster.nodes.indices.map { NodeID($0) }
-    var least = Int64.max
-    var most: Int64 = 0
+    var shortest = Int64.max
+    var longest: Int64 = 0
     for from in nodes {
       for to in nodes where to != from {
         let link = world.link(from: from, to: to)
-        let usual = link.usual.typical
-        if usual > 0 { least = min(least, usual) }
-        // What became of a link is not for a node to know.
-        most = max(most, isFoggy ? usual : link.delay.typical)
+        let defaultDelay = link.usual.typical
+        if defaultDelay > 0 { shortest = min(shortest, defaultDelay) }
+        // A node can't know that a link's delay has changed.
+        longest = max(longest, isFoggy ? defaultDelay : link.delay.typical)
       }
     }
-    return (least == .max ? 1000 : max(8, least), most)
+    return (shortest == .max ? 1000 : max(8, shortest), longest)
   }
 
-  /// From the delay of a message, so that its slope can be seen, and from how much happens on average: not
-  /// from what happens just now, so that the scale stays as it is while a run plays.
-  private static func perCell(
-    _ world: any World, _ delay: Int64, cells: Int64, isVertical: Bool, _ isFoggy: Bool
+  /// Returns the default number of microseconds per cell.
+  ///
+  /// It's based on the message delay, so that arrows have a visible slope, and on the event rate. The rate is
+  /// averaged over the whole run to keep the scale steady during playback.
+  private static func defaultScale(
+    _ world: any World, _ delay: Int64, cells: Int64, isVertical: Bool, _ hasViewpoint: Bool
   ) -> Int64 {
-    // How much happens elsewhere is not for a node to know.
-    let gap = isFoggy ? 0 : world.now.microseconds / Int64(max(1, world.traceCount))
+    // A node can't know how busy the others are.
+    let eventInterval = hasViewpoint ? 0 : world.now.microseconds / Int64(max(1, world.traceCount))
     let finest = delay / (isVertical ? 5 : 9)
     let coarsest = delay / (isVertical ? 2 : 3)
-    let busy = gap * 24 / max(1, cells)
-    return ladder(max(1, min(max(finest, busy), max(finest, coarsest))), 0)
+    let byEventRate = eventInterval * 24 / max(1, cells)
+    return ladder(max(1, min(max(finest, byEventRate), max(finest, coarsest))), 0)
   }
-  /// The next of 1, 2, 5, 10, 20, 50 and so on, and so many steps further; a microsecond at least, an hour at
-  /// most.
-  private static func ladder(_ micro: Int64, _ steps: Int) -> Int64 {
-    let all = (0...9).flatMap { power in
+
+  /// Rounds up to the sequence 1, 2, 5, 10, 20, 50 and so on, then moves `steps` further along it. The result
+  /// is between a microsecond and 5,000 seconds.
+  private static func ladder(_ microseconds: Int64, _ steps: Int) -> Int64 {
+    let values = (0...9).flatMap { power in
       let unit = (0..<power).reduce(Int64(1)) { total, _ in total * 10 }
       return [unit, 2 * unit, 5 * unit]
     }
-    let place = all.firstIndex { $0 >= micro } ?? all.count - 1
-    return all[min(max(0, place + steps), all.count - 1)]
+    let index = values.firstIndex { $0 >= microseconds } ?? values.count - 1
+    return values[min(max(0, index + steps), values.count - 1)]
   }
 
   var end: Instant { start + .microseconds(perCell * Int64(max(0, isVertical ? room.height : room.width))) }
@@ -145,52 +153,64 @@ package struct TimeScale {
 
   // MARK: Cells
 
-  /// The row of a line, or its column.
+  /// Returns a lane's row, or its column if time runs downward.
   func line(_ lane: Int) -> Int {
-    let inside = min(max(0, lane), offsets.count - 1)
-    return (isVertical ? room.x : room.y) + offsets[inside] + (lane - inside) * step
+    let nearest = min(max(0, lane), offsets.count - 1)
+    return (isVertical ? room.x : room.y) + offsets[nearest] + (lane - nearest) * step
   }
+
   func lane(of id: NodeID) -> Int? {
-    guard let begin = lanes.first, id >= begin, id.index - begin.index < lanes.count else { return nil }
-    return id.index - begin.index
+    guard let first = lanes.first, id >= first, id.index - first.index < lanes.count else { return nil }
+    return id.index - first.index
   }
-  /// The column of an instant, or its row; clamped far outside.
+
+  /// Returns an instant's column, or its row if time runs downward. Values far off screen are clamped.
   func place(_ time: Instant) -> Int {
     let cells = (time - start).inMicroseconds / perCell
     let clamped = Int(min(max(-10_000, cells), 10_000)) - (time < start ? 1 : 0)
     return (isVertical ? room.y : room.x) + clamped
   }
+
   func cell(_ time: Instant, _ lane: Int) -> Point {
     isVertical ? Point(line(lane), place(time)) : Point(place(time), line(lane))
   }
 
-  // MARK: Dots
+  // MARK: Braille dots
 
-  /// A place between two lines as a dot, `share` of the way from the edge of the first to that of the second;
-  /// a lane that is not shown is beyond the side of the room.
+  /// Returns the braille dot that's `fraction` of the way from one endpoint's lane to another's at the given
+  /// time. Hidden lanes are treated as lying beyond the edge of `area`.
   func dot(_ time: Instant, from: NodeID, to: NodeID, share: Double) -> Point {
-    let size = isVertical ? 2 : 4
-    let a = position(from) * size
-    let b = position(to) * size
+    let dotsPerCell = isVertical ? 2 : 4
+    let source = position(from) * dotsPerCell
+    let target = position(to) * dotsPerCell
     let (first, last) =
-      a < b ? (a + size, b - 1) : a > b ? (a - 1, b + size) : (a + size / 2, b + size / 2)
+      if source < target {
+        (source + dotsPerCell, target - 1)
+      } else if source > target {
+        (source - 1, target + dotsPerCell)
+      } else {
+        (source + dotsPerCell / 2, target + dotsPerCell / 2)
+      }
     let across = Int((Double(first) + Double(last - first) * share).rounded(.down))
     let cells = min(max(-10_000, Double((time - start).inMicroseconds) / Double(perCell)), 10_000)
     return isVertical
       ? Point(across, room.y * 4 + Int((cells * 4).rounded(.down)))
       : Point(room.x * 2 + Int((cells * 2).rounded(.down)), across)
   }
+
   private func position(_ id: NodeID) -> Int { line(id.index - (lanes.first?.index ?? 0)) }
-  /// Whether a cell is one of a line.
+
+  /// Returns whether a cell lies on a lane.
   func isOnLine(_ cell: Point) -> Bool {
     let across = (isVertical ? cell.x - room.x : cell.y - room.y)
     return offsets.contains(across)
   }
-  /// How much of the way between two endpoints lies before the first line on it, 0 to 1.
+
+  /// Returns the fraction of the distance between two endpoints, from 0 to 1, that lies before the next lane.
   func gapShare(from: NodeID, to: NodeID) -> Double {
     let lane = from.index - (lanes.first?.index ?? 0)
     let next = line(from < to ? lane + 1 : lane - 1)
-    let whole = abs(position(to) - position(from))
-    return whole == 0 ? 1 : min(1, Double(abs(next - position(from))) / Double(whole))
+    let distance = abs(position(to) - position(from))
+    return distance == 0 ? 1 : min(1, Double(abs(next - position(from))) / Double(distance))
   }
 }

@@ -41,11 +41,11 @@ struct TapePanel: Panel {
     case .show(let argument): return show(argument, in: context)
     case .move(let move):
       let logs = logs(in: context)
-      let tapes = Tapes(logs, in: context.rect ?? Rect(context.size))
+      let layout = Tapes(logs, in: context.rect ?? Rect(context.size))
       if move.isVertical {
-        top = (top + move.step).clamped(toLast: logs.names.count - tapes.rows)
+        top = (top + move.step).clamped(toLast: logs.names.count - layout.rows)
       } else {
-        offset = (offset - move.step).clamped(toLast: logs.count - tapes.columns)
+        offset = (offset - move.step).clamped(toLast: logs.count - layout.columns)
       }
       return []
     default: return nil
