@@ -136,7 +136,7 @@ import Testing
       for case let file as URL in files where file.pathExtension == "swift" {
         // Passing the progress straight to `Motion` is fine.
         let text = try String(contentsOf: file, encoding: .utf8)
-          .replacingOccurrences(of: "motion.share(at: flight.progress)", with: "")
+          .replacing(#/motion\.\w+\(at: message\.progress\)/#, with: "")
         if text.contains("message.progress") || text.contains("flight.progress")
           || text.contains("].progress") || text.lowercased().contains("a_blink")
         {

@@ -53,7 +53,7 @@ import Testing
   }
 
   @Test func `the help explains every command symbol on the timeline`() {
-    let documentedSymbols = TimelinePane.signTable.map(\.sign).joined(separator: " ").split(separator: " ")
+    let documentedSymbols = TimelinePane.signTable.map(\.symbol).joined(separator: " ").split(separator: " ")
     for name in CommandText.names where name != "op" {
       let symbol = TimelinePanel.sign(of: .command(name)).scalar
       #expect(

@@ -1,27 +1,34 @@
-/// What just happened, or why not.
+/// A message for the status bar, such as what just happened or why a command was refused.
 package struct StatusLine: Sendable {
   package var text: String
-  /// What may be pressed now. Where room is short, this goes first.
+
+  /// A hint about which keys to press next. It's dropped first when space is tight.
   var hint: String?
-  /// Whether the page of the lesson says the same, so that a narration can leave it out.
+
+  /// Whether the lesson page already says the same thing, so that plain mode can skip the message.
   package var repeatsPage: Bool
+
   package init(text: String, hint: String? = nil, repeatsPage: Bool = false) {
     self.text = text
     self.hint = hint
     self.repeatsPage = repeatsPage
   }
+
+  /// The text followed by the hint.
   package var whole: String { hint.map { "\(text) \($0)" } ?? text }
 }
 
-/// What stands behind a sentence in the status line.
+/// The key hints that can follow a status message.
 package enum StatusHint {
   package static let goesThere = "Enter jumps there."
   package static let asksOn = "y digs deeper, G returns."
   package static let labelsAgain = "Try again: 1, 2 or 3."
   package static let goesBack = "G jumps to the latest moment."
   package static let findsEarlier = "n finds an earlier one."
+
+  /// Returns the hint for a selected link.
   package static func linkKeys(isCut: Bool, isChanged: Bool) -> String {
-    let cut = isCut ? "x restores it" : "x cuts this direction"
-    return "\(cut), \(isChanged ? "s resets its delay" : "s slows both")."
+    let cutHint = isCut ? "x restores it" : "x cuts this direction"
+    return "\(cutHint), \(isChanged ? "s resets its delay" : "s slows both")."
   }
 }

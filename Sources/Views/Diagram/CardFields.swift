@@ -2,13 +2,15 @@ import Engine
 import TUI
 import Wording
 
-/// Fields of a card, as `name value` in the rows that it has.
+/// Lays out a card's fields as `name value` pairs in a limited number of rows.
 struct CardFields {
   private(set) var lines: [[Span]] = []
-  /// How many fields there is no room for.
+
+  /// The number of fields that didn't fit.
   private(set) var hidden = 0
 
-  /// As many as have room in so many rows. Words that would not are cut, so that none of them is left out.
+  /// Fits as many fields as possible into `rows`. Text values are abbreviated to share the last row before
+  /// any field is dropped.
   init(_ fields: [Field], width: Int, rows: Int, muted: Style) {
     func packed(_ count: Int) -> [[Span]] {
       Self.packed(Array(fields.prefix(count)), width: width, muted: muted)
@@ -17,9 +19,9 @@ struct CardFields {
       lines = packed(fields.count)
       return
     }
-    let above = fields.indices.last { packed($0).count < rows } ?? 0
-    if rows > 0, let shared = Self.shared(fields[above...], width: width) {
-      lines = packed(above) + [[Span(shared)]]
+    let leadingCount = fields.indices.last { packed($0).count < rows } ?? 0
+    if rows > 0, let sharedRow = Self.shared(fields[leadingCount...], width: width) {
+      lines = packed(leadingCount) + [[Span(sharedRow)]]
       return
     }
     let count = fields.indices.last { packed($0).count <= rows } ?? 0
@@ -27,63 +29,70 @@ struct CardFields {
     hidden = fields.count - count
   }
 
-  /// `book or hat…`, where enough of the last value has room in the row. Otherwise `tea… cake…`, the first
-  /// word of each value, where these are words.
+  /// Squeezes several text values into one row, without their names. Returns nil if they aren't text or don't
+  /// fit.
+  ///
+  /// Only the last value is truncated if enough of it remains (`book or hat…`). Otherwise each value is
+  /// reduced to its first word (`tea… cake…`).
   private static func shared(_ fields: ArraySlice<Field>, width: Int) -> String? {
     let values = fields.map { brief($0.value) }
-    let before = values.dropLast().joined(separator: " ")
-    if values.count > 1, values.allSatisfy({ $0.first?.isLetter == true }), before.columns + 7 <= width {
-      return (before + " " + values[values.count - 1]).fitted(to: width)
+    let leadingText = values.dropLast().joined(separator: " ")
+    if values.count > 1, values.allSatisfy({ $0.first?.isLetter == true }), leadingText.columns + 7 <= width {
+      return (leadingText + " " + values[values.count - 1]).fitted(to: width)
     }
-    let words = values.compactMap { value -> String? in
+    let firstWords = values.compactMap { value -> String? in
       guard let first = value.split(separator: " ").first, first.first?.isLetter == true else { return nil }
       return first == value ? value : "\(first)…"
     }
-    let line = words.joined(separator: " ")
-    return words.count == fields.count && line.columns <= width ? line : nil
+    let line = firstWords.joined(separator: " ")
+    return firstWords.count == fields.count && line.columns <= width ? line : nil
   }
 
-  /// Two on a line where both fit.
-  /// - Parameter spare: how many lines may be taken by a name that does not fit beside its value.
-  static func packed(_ shown: [Field], width: Int, spare: Int = 0, muted: Style) -> [[Span]] {
+  /// Packs fields into rows, with several in a row if they fit.
+  ///
+  /// - Parameter spareRows: The number of extra rows available for names that don't fit next to their values.
+  static func packed(_ fields: [Field], width: Int, spare: Int = 0, muted: Style) -> [[Span]] {
     guard width > 0 else { return [] }
     var lines: [[Span]] = []
-    var room = 0
+    var freeWidth = 0
     var spare = spare
-    for field in shown {
+    for field in fields {
       var (label, value) = words(field, width: width)
       if !isWhole(label, field), spare > 0, field.name.columns <= width {
         lines.append([Span(field.name, muted)])
-        spare = spare - 1
-        room = 0
+        spare -= 1
+        freeWidth = 0
         label = ""
         value = Self.value(of: field, width: width)
       }
       let spans = [Span(label, muted), Span(value.fitted(to: max(1, width - label.columns)))]
       let length = label.columns + min(value.columns, max(1, width - label.columns))
-      if length + 2 <= room, !lines.isEmpty {
+      if length + 2 <= freeWidth, !lines.isEmpty {
         lines[lines.count - 1] += [Span("  ")] + spans
-        room -= length + 2
+        freeWidth -= length + 2
       } else {
         lines.append(spans)
-        room = width - length
+        freeWidth = width - length
       }
     }
     return lines
   }
+
   private static func isWhole(_ label: String, _ field: Field) -> Bool { label == field.name + " " }
 
-  /// A name and its value: a number without its name says less than one beside a piece of it.
+  /// Returns a field's label and value. If both don't fit, text loses its label, while a number keeps an
+  /// abbreviated one because it would be meaningless alone.
   private static func words(_ field: Field, width: Int) -> (label: String, value: String) {
     let name = field.name
-    let whole = brief(field.value)
-    if name.columns + 1 + whole.columns <= width { return (name + " ", whole) }
+    let fullValue = brief(field.value)
+    if name.columns + 1 + fullValue.columns <= width { return (name + " ", fullValue) }
     let value = Self.value(of: field, width: width)
-    let room = width - value.columns - 2
-    guard room >= 2, value.first?.isLetter == false else { return ("", value) }
-    return (name.prefix(room) + "… ", value)
+    let nameWidth = width - value.columns - 2
+    guard nameWidth >= 2, value.first?.isLetter == false else { return ("", value) }
+    return (name.prefix(nameWidth) + "… ", value)
   }
-  /// The value, or what a key holds where its name would not fit beside that.
+
+  /// Returns a field's value as text. A `key=value` pair that's too wide is reduced to its value.
   private static func value(of field: Field, width: Int) -> String {
     let value = brief(field.value)
     let parts = value.split(separator: "=")

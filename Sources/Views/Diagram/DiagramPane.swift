@@ -1,17 +1,25 @@
 import Engine
 import TUI
 
-/// The cluster: its nodes as cards, its links, and every message at the place where it is.
+/// Draws the cluster: a card for each node, the links between them, and the messages in flight.
+///
+/// Drawing has two passes, a static backdrop and the traffic on top, so that animation frames can reuse the
+/// backdrop.
 package struct DiagramPane: Pane {
   package var scene: Scene
   package var theme: Theme
-  /// Fields that the cards show; the first few that fit when empty.
+
+  /// The fields to show on the cards. If empty, the cards show as many as fit.
   package var fields: [String]
+
   package var selection: Selection?
-  /// The sides that a partition is being painted with, by endpoint.
+
+  /// Each endpoint's side while a partition is being edited.
   package var painting: [NodeID: Int]?
-  /// Who looks: all that this node cannot know is hidden.
+
+  /// The node whose knowledge limits what's shown, or nil to show everything.
   package var viewpoint: NodeID?
+
   package var isFocused: Bool
   package var title: String
   let cache: DiagramCache
@@ -35,12 +43,12 @@ package struct DiagramPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     let linkLayer = drawGround(on: &canvas, in: rect)
-    let colours = colours
-    cache.keep(canvas, in: rect, of: self, linkLayer, colours)
-    drawTraffic(on: &canvas, in: rect, linkLayer, colours)
+    let messageColors = colours
+    cache.keep(canvas, in: rect, of: self, linkLayer, messageColors)
+    drawTraffic(on: &canvas, in: rect, linkLayer, messageColors)
   }
 
-  /// Draws all but what moves: frame, links, wall, cards.
+  /// Draws everything that doesn't move: the border, links, wall and cards.
   package func drawGround(on canvas: inout Canvas, in rect: Rect) -> LinkLayer {
     let inside = rect.inset(by: 1)
     let linkLayer = LinkLayer(pane: self, lines: cache.lines(of: self, inside: inside))
@@ -57,87 +65,92 @@ package struct DiagramPane: Pane {
     return linkLayer
   }
 
-  /// The colour of each endpoint's messages.
+  /// The color of each endpoint's messages.
   package var colours: [Style] { scene.roster.ids.map { theme.palette.identity(scene.identity($0)) } }
 
-  /// Draws what is under way, and what was lost, on the ground.
-  package func drawTraffic(on canvas: inout Canvas, in rect: Rect, _ linkLayer: LinkLayer, _ colours: [Style])
+  /// Draws in-flight and recently lost messages on top of the backdrop.
+  package func drawTraffic(on canvas: inout Canvas, in rect: Rect, _ linkLayer: LinkLayer, _ colors: [Style])
   {
     canvas.clipped(to: rect) { canvas in
       canvas.clipped(to: linkLayer.lines.room) { canvas in
-        var traffic = MessageLayer(self, linkLayer, colours: colours)
+        var traffic = MessageLayer(self, linkLayer, colours: colors)
         traffic.draw(on: &canvas)
       }
       theme.settle(&canvas, in: rect)
     }
   }
 
-  // MARK: - The frame
+  // MARK: - The border
 
-  private func frame(width: Int, _ lines: Lines) -> Frame {
-    let moving = scene.flights.count { $0.due != nil }
-    let ready = scene.flights.count(where: \.isReady)
-    let held = scene.flights.count(where: \.isHeld)
-    let clogged = scene.flights.count(where: \.isClogged)
-    var right = scene.flights.isEmpty ? "nothing in flight" : "\(moving) in flight"
-    if held > 0 { right += " · \(held) held" }
-    if clogged > 0 { right += " · \(clogged) clogged" }
-    if ready > 0 { right += " · \(ready) to deliver" }
+  private func frame(width: Int, _ geometry: Lines) -> Frame {
+    let movingCount = scene.flights.count { $0.due != nil }
+    let readyCount = scene.flights.count(where: \.isReady)
+    let heldCount = scene.flights.count(where: \.isHeld)
+    let cloggedCount = scene.flights.count(where: \.isClogged)
+    var summary = scene.flights.isEmpty ? "nothing in flight" : "\(movingCount) in flight"
+    if heldCount > 0 { summary += " · \(heldCount) held" }
+    if cloggedCount > 0 { summary += " · \(cloggedCount) clogged" }
+    if readyCount > 0 { summary += " · \(readyCount) to deliver" }
     var title = title
     if let viewpoint, let node = scene.node(viewpoint) {
       title = "\(title) · what \(node.name) can know"
-      right = ""
+      summary = ""
     }
-    let isCrowd = lines.arrangement.isCrowd
-    var note = sidesNote(width: width - 6, isWalled: lines.wall != nil, isCrowd: isCrowd)
+    let isCrowd = geometry.arrangement.isCrowd
+    var note = sidesNote(width: width - 6, isWalled: geometry.wall != nil, isCrowd: isCrowd)
     if isCrowd {
       let legend = legend(width: width - 6 - (note.isEmpty ? 0 : note.columns + 3))
       note = [note, legend].filter { !$0.isEmpty }.joined(separator: " │ ")
     }
-    return theme.frame(title, right: right, note: note, isFocused: isFocused)
+    return theme.frame(title, right: summary, note: note, isFocused: isFocused)
   }
-  /// `minority 1 of 3: n1 west │ majority 2 of 3: n2 n3 east`: who hears whom, in the most words that fit.
+
+  /// Describes the sides of the partition in as much detail as fits, such as
+  /// `minority 1 of 3: n1 west │ majority 2 of 3: n2 n3 east`.
   private func sidesNote(width: Int, isWalled: Bool, isCrowd: Bool) -> String {
     let sides = painting.map(Self.sides) ?? (viewpoint == nil ? scene.sides : [])
-    func note(_ head: (Int) -> String) -> String {
-      sides.indices.map { "\(head($0)) " + sides[$0].map(scene.roster.name).joined(separator: " ") }
+    func note(_ heading: (Int) -> String) -> String {
+      sides.indices.map { "\(heading($0)) " + sides[$0].map(scene.roster.name).joined(separator: " ") }
         .joined(separator: " │ ")
     }
     guard !isCrowd else {
       return sides.indices.map { "\(NodeCard.Side.letter($0)) \(sides[$0].count)" }.joined(separator: " │ ")
     }
     guard painting == nil else { return note(NodeCard.Side.numeral) }
-    // The numerals are on the cards where there is no wall.
-    let sizes = sizes
-    let names = sizes.indices.map { isWalled ? "" : NodeCard.Side.numeral($0) + " " }
-    let notes = [
-      note { "\(names[$0])\(sizes[$0].text):" }, note { "\(names[$0])\(sizes[$0].short):" },
-      note { names[$0] + sizes[$0].shortest },
+    // Without a wall, the cards identify their sides by numeral, so include the numerals here too.
+    let sizes = self.sizes
+    let numerals = sizes.indices.map { isWalled ? "" : NodeCard.Side.numeral($0) + " " }
+    let candidates = [
+      note { "\(numerals[$0])\(sizes[$0].text):" }, note { "\(numerals[$0])\(sizes[$0].short):" },
+      note { numerals[$0] + sizes[$0].shortest },
     ]
-    return notes.first { $0.columns <= width } ?? note(NodeCard.Side.numeral)
+    return candidates.first { $0.columns <= width } ?? note(NodeCard.Side.numeral)
   }
-  /// How large the sides of the partition are.
+
+  /// The size of each side of the partition.
   var sizes: [SideWords] {
     scene.sides.map { SideWords(of: $0, in: scene) }
   }
-  private static func sides(_ painting: [NodeID: Int]) -> [[NodeID]] {
-    let count = (painting.values.max() ?? -1) + 1
-    return (0..<count).map { side in painting.keys.filter { painting[$0] == side }.sorted() }
+
+  private static func sides(_ assignments: [NodeID: Int]) -> [[NodeID]] {
+    let count = (assignments.values.max() ?? -1) + 1
+    return (0..<count).map { side in assignments.keys.filter { assignments[$0] == side }.sorted() }
   }
-  /// The word over a wall that reaches the upper edge.
-  private func drawCut(_ lines: Lines, on canvas: inout Canvas, in rect: Rect) {
-    guard let top = lines.cutOver, top - 6 > rect.x, top + 7 < rect.maxX else { return }
-    let free = (top - 6...top + 6).allSatisfy { x in
+
+  /// Labels a wall where it meets the top border, unless that would overwrite other text.
+  private func drawCut(_ geometry: Lines, on canvas: inout Canvas, in rect: Rect) {
+    guard let column = geometry.cutOver, column - 6 > rect.x, column + 7 < rect.maxX else { return }
+    let isFree = (column - 6...column + 6).allSatisfy { x in
       let properties = canvas[Point(x, rect.y)].scalar.properties
       return !properties.isAlphabetic && properties.numericType == nil
     }
-    guard free else { return }
-    canvas.write(Lines.wallLabel, at: Point(top - 5, rect.y), style: theme.style(.bad).adding(.bold))
+    guard isFree else { return }
+    canvas.write(Lines.wallLabel, at: Point(column - 5, rect.y), style: theme.style(.bad).adding(.bold))
   }
 
   // MARK: - Cards and regions
 
-  /// What a card says of the side that it is on, where no wall shows that.
+  /// Returns the side to show on a node's card, or nil if the wall already shows it or it doesn't apply.
   func side(of id: NodeID, isWalled: Bool) -> NodeCard.Side? {
     if let painting { return NodeCard.Side(number: painting[id], size: nil) }
     guard viewpoint == nil, !isWalled else { return nil }
@@ -145,29 +158,34 @@ package struct DiagramPane: Pane {
     guard sides.count == 1, let side = sides.first else { return nil }
     return NodeCard.Side(number: side, size: sizes[side])
   }
+
   private func drawCards(_ linkLayer: LinkLayer, on canvas: inout Canvas) {
     let arrangement = linkLayer.lines.arrangement
-    if arrangement.isCrowd { return drawCrowd(linkLayer, on: &canvas) }
+    if arrangement.isCrowd {
+      drawCrowd(linkLayer, on: &canvas)
+      return
+    }
     let rows = CardRows(scene, fields)
     for node in scene.nodes {
-      guard let place = arrangement.cards[node.id.index] else { continue }
+      guard let rect = arrangement.cards[node.id.index] else { continue }
       let side = side(of: node.id, isWalled: linkLayer.lines.wall != nil)
       let card = NodeCard(
         node: node, scene: scene, theme: theme, isChosen: !fields.isEmpty, rows: rows,
         isSelected: selection == .node(node.id), side: side,
         isHidden: viewpoint != nil && viewpoint != node.id,
         hasViewpoint: viewpoint != nil)
-      card.draw(on: &canvas, in: place)
+      card.draw(on: &canvas, in: rect)
       if selection == .node(node.id) {
-        canvas.cursor = Point(place.x + (place.height < 3 ? 0 : 3), place.y)
+        canvas.cursor = Point(rect.x + (rect.height < 3 ? 0 : 3), rect.y)
       }
     }
   }
+
   private func drawRegions(_ arrangement: Arrangement, on canvas: inout Canvas) {
     let style = theme.style(.frame)
     for region in arrangement.regions where !region.name.isEmpty {
       let size = SideWords(of: region.members.map { NodeID($0) }, in: scene)
-      // A region is a side where the sides are cut along the regions.
+      // If the partition follows this region's boundary, say whether the region has a majority.
       let isSide = scene.sides.contains { side in
         side.filter { !scene.roster.isClient($0) }.map(\.index) == region.members
       }
@@ -178,36 +196,41 @@ package struct DiagramPane: Pane {
     }
   }
 
-  /// The wall between the sides of a partition; nil where a node hears more than one of them.
-  func wall(_ arrangement: Arrangement, in room: Rect) -> Wall? {
+  /// Returns the wall between the sides of the partition, or nil if the sides overlap or no wall can be
+  /// drawn.
+  func wall(_ arrangement: Arrangement, in bounds: Rect) -> Wall? {
     guard viewpoint == nil, painting == nil, areSidesApart else { return nil }
     let cards = scene.sides.map { side in
-      // A box of a region stays whole where all of its nodes are on one side.
+      // Don't cut through a region's box if all of its nodes are on the same side.
       arrangement.regions.filter { $0.members.allSatisfy { side.contains(NodeID($0)) } }.map(\.rect)
         + side.compactMap { arrangement.cards[$0.index] }
     }
     guard arrangement.isCrowd else {
       let links = scene.sides.map { self.links(within: $0, arrangement) }
-      // The box of a region lies under the wall, so the wall cannot run behind its edge.
+      // `clearest` may hide the wall behind a card's border. That doesn't work for region boxes, which are
+      // drawn beneath the wall.
       return arrangement.regions.isEmpty
-        ? Wall.clearest(between: cards, links: links, in: room) : Wall(between: cards, links: links, in: room)
+        ? Wall.clearest(between: cards, links: links, in: bounds)
+        : Wall(between: cards, links: links, in: bounds)
     }
-    // The card beside the cells is on no side.
-    let columns = arrangement.selected.map { $0.x - room.x - 1 } ?? room.width
-    return Wall(between: cards, in: Rect(x: room.x, y: room.y, width: columns, height: room.height))
+    // Exclude the selected node's card, which belongs to neither side.
+    let columns = arrangement.selected.map { $0.x - bounds.x - 1 } ?? bounds.width
+    return Wall(between: cards, in: Rect(x: bounds.x, y: bounds.y, width: columns, height: bounds.height))
   }
-  /// Whether there are sides, and nobody hears more than one of them.
+
+  /// Whether there's a partition in which no endpoint belongs to more than one side.
   var areSidesApart: Bool {
     let members = scene.sides.flatMap { $0 }
     return scene.sides.count >= 2 && Set(members).count == members.count
   }
-  /// The lines between nodes of one side, and from a client to the node it is near.
-  private func links(within side: [NodeID], _ arrangement: Arrangement) -> [(Spot, Spot)] {
+
+  /// Returns the links within one side: between its nodes, and from each client to its nearest node.
+  private func links(within side: [NodeID], _ arrangement: Arrangement) -> [LineSegment] {
     let roster = scene.roster
     return side.flatMap { a in
-      side.compactMap { b -> (Spot, Spot)? in
-        let isNear = roster.client(a)?.near == roster.name(b)
-        guard a != b, isNear || (a < b && !roster.isClient(b) && !roster.isClient(a)),
+      side.compactMap { b -> LineSegment? in
+        let isClientOfNode = roster.client(a)?.near == roster.name(b)
+        guard a != b, isClientOfNode || (a < b && !roster.isClient(b) && !roster.isClient(a)),
           let from = arrangement.cards[a.index], let to = arrangement.cards[b.index]
         else { return nil }
         return (from.centre, to.centre)

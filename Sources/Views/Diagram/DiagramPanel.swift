@@ -14,12 +14,12 @@ struct DiagramPanel: Panel {
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
     // A prediction is about the next run, so mark what's on screen as the previous one.
-    let isOld = context.lesson?.awaitsPrediction == true && context.session.now > .zero
+    let isPreviousRun = context.lesson?.awaitsPrediction == true && context.session.now > .zero
     DiagramPane(
       frame.scene, theme: frame.theme, fields: context.lesson?.layout.fields ?? [],
       selection: context.selection,
       painting: context.partitionSides, viewpoint: context.viewpoint, isFocused: isFocused(in: context),
-      title: isOld ? "Cluster · previous run" : "Cluster", cache: frame.cache
+      title: isPreviousRun ? "Cluster · previous run" : "Cluster", cache: frame.cache
     ).draw(on: &canvas, in: rect)
   }
 
@@ -36,10 +36,10 @@ struct DiagramPanel: Panel {
     guard let index = losses.first(where: { world.traceEvent($0).message == loss.message }) else {
       return nil
     }
-    let line = world.traceLine(index)
+    let record = world.traceLine(index)
     return [
       .pause, .highlight(.link(Direction(loss.message.from, loss.message.to))), .inquire(event: index),
-      .say("\(clock(line.time)) s, \(line.sentence) Press y for the cause.", hint: StatusHint.goesThere),
+      .say("\(clock(record.time)) s, \(record.sentence) Press y for the cause.", hint: StatusHint.goesThere),
     ]
   }
 }

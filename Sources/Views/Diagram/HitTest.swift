@@ -2,7 +2,7 @@ import Engine
 import TUI
 
 extension DiagramCache {
-  /// The message whose loss is drawn at a place, on its sign or beside it.
+  /// Returns the lost message whose marker is at or next to a point.
   package func loss(at point: Point) -> Loss? {
     guard let ground, ground.rect.inset(by: 1).contains(point), ground.pane.viewpoint == nil else {
       return nil
@@ -14,36 +14,40 @@ extension DiagramCache {
     }
   }
 
-  /// What is drawn at a place: a card, else the nearest message, else a link.
+  /// Returns what a click at a point selects: a card, or else the nearest message, or else the nearest link.
   package func target(at point: Point, in world: any World) -> Selection? {
     guard let ground, ground.rect.inset(by: 1).contains(point), ground.pane.viewpoint == nil else {
       return nil
     }
-    let lines = ground.lines
-    if let card = lines.arrangement.cards.filter({ $0.value.contains(point) }).keys.min() {
+    let geometry = ground.lines
+    if let card = geometry.arrangement.cards.filter({ $0.value.contains(point) }).keys.min() {
       return .node(NodeID(card))
     }
-    let here = Spot(point)
-    var best: (distance: Double, name: MessageName)?
-    for flight in world.flights {
-      guard let path = lines.path(Direction(flight.name.from, flight.name.to)) else { continue }
-      let distance = path.spot(at: ground.pane.theme.motion.share(at: flight.progress)).distance(to: here)
-      if distance <= 4, distance < best?.distance ?? .infinity { best = (distance, flight.name) }
+    let clickPoint = Spot(point)
+    var nearestMessage: (distance: Double, name: MessageName)?
+    for message in world.flights {
+      guard let path = geometry.path(Direction(message.name.from, message.name.to)) else { continue }
+      let fraction = ground.pane.theme.motion.share(at: message.progress)
+      let distance = path.spot(at: fraction).distance(to: clickPoint)
+      if distance <= 4, distance < nearestMessage?.distance ?? .infinity {
+        nearestMessage = (distance, message.name)
+      }
     }
-    if let best { return .message(best.name) }
-    let pairs = LinkLayer(pane: ground.pane, lines: lines).pairs
-    let near = pairs.compactMap { pair -> (distance: Double, pair: Direction)? in
-      guard let path = lines.path(pair) else { return nil }
+    if let nearestMessage { return .message(nearestMessage.name) }
+    let pairs = LinkLayer(pane: ground.pane, lines: geometry).pairs
+    let nearbyLinks = pairs.compactMap { pair -> (distance: Double, pair: Direction)? in
+      guard let path = geometry.path(pair) else { return nil }
       let steps = max(2, Int(path.length))
       let distance =
-        (0...steps).map { path.spot(at: Double($0) / Double(steps)).distance(to: here) }.min() ?? 99
+        (0...steps).map { path.spot(at: Double($0) / Double(steps)).distance(to: clickPoint) }.min()
+        ?? .infinity
       return distance <= 2 ? (distance, pair) : nil
     }
-    return near.min { $0.distance < $1.distance }.map { .link($0.pair) }
+    return nearbyLinks.min { $0.distance < $1.distance }.map { .link($0.pair) }
   }
 }
 
 extension Spot {
-  /// The middle of a cell.
+  /// Creates the point at the center of a cell.
   fileprivate init(_ point: Point) { self.init(Double(point.x) + 0.5, Double(point.y) + 0.5) }
 }

@@ -2,53 +2,66 @@ import Engine
 import TUI
 import Wording
 
-/// One node or client of the diagram, at any size.
+/// Draws one node or client in the cluster diagram, at any size.
 struct NodeCard {
   let node: NodeView
   let scene: Scene
   let theme: Theme
-  /// Whether the author of a lesson chose the fields.
+
+  /// Whether the lesson chose which fields to show.
   var isChosen = false
-  /// The fields to show, the first few that fit.
+
+  /// The fields to show, as far as they fit.
   let rows: CardRows
+
   var isSelected = false
   var side: Side?
-  /// Whether the viewpoint hides everything but its name.
+
+  /// Whether the card is seen from another node's viewpoint, which hides its state.
   var isHidden = false
-  /// Whether it is seen as it sees itself: what the engine counts and how wrong its clock is are hidden.
+
+  /// Whether a viewpoint is active. That hides what only the engine knows, such as logical clocks and clock
+  /// error.
   var hasViewpoint = false
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
-    if rect.height < 3 { return drawChip(on: &canvas, in: rect) }
-    // Where a long name has no room beside the role, first the sign of the selection gives way. Then the role
-    // stands in the lower edge, if that is free.
+    if rect.height < 3 {
+      drawChip(on: &canvas, in: rect)
+      return
+    }
+    // If a long name doesn't fit next to the badge, drop the selection marker first, and then move the badge
+    // to the bottom border if that's free.
     let isTight = !badge.isEmpty && title.columns + badge.columns + 9 > rect.width
     let name = isTight ? node.name : title
-    let isLong = !badge.isEmpty && name.columns + badge.columns + 9 > rect.width
-    let isBelow = isLong && note(width: rect.width).isEmpty
-    // The lower edge says that a node is frozen or down.
-    let badge = isBelow || (isLong && node.condition != .up) ? "" : badge
+    let isTooLong = !badge.isEmpty && name.columns + badge.columns + 9 > rect.width
+    let isBadgeAtBottom = isTooLong && note(width: rect.width).isEmpty
+    // A frozen or crashed node can lose its badge, because the bottom border says the same thing.
+    let badge = isBadgeAtBottom || (isTooLong && node.condition != .up) ? "" : badge
     let title = name.fitted(to: max(3, rect.width - 6 - (badge.isEmpty ? 0 : badge.columns + 3)))
     let inner = rect.inset(by: 1)
     let width = inner.width - 2
-    let (lines, hidden) = isHidden ? ([], 0) : lines(width: width, count: inner.height)
-    var frame = frame(title, badge, hidden: hidden, width: rect.width)
-    if isBelow { frame.note = self.badge }
+    let (lines, hiddenCount) = isHidden ? ([], 0) : lines(width: width, count: inner.height)
+    var frame = frame(title, badge, hidden: hiddenCount, width: rect.width)
+    if isBadgeAtBottom { frame.note = self.badge }
     let inside = frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
     let titleStyle = isSelected ? theme.style(.selection) : frame.titleStyle.adding(.bold)
     for x in rect.x + 3..<min(rect.maxX - 3, rect.x + 3 + title.columns) {
       canvas[Point(x, rect.y)].style = titleStyle
     }
     let origin = Point(inside.x + 1, inside.y)
-    if isHidden { return drawHeard(on: &canvas, in: inside) }
+    if isHidden {
+      drawHeard(on: &canvas, in: inside)
+      return
+    }
     for (row, spans) in lines.enumerated() {
       canvas.write(spans, at: Point(origin.x, origin.y + row), width: width)
     }
   }
 
-  // MARK: - The edge
+  // MARK: - The border
 
   private var muted: Style { theme.style(.muted) }
+
   private var colour: Style {
     if isHidden { return muted }
     switch node.condition {
@@ -57,173 +70,193 @@ struct NodeCard {
     case .up: return tone == .bad ? theme.style(.bad) : theme.palette.identity(scene.identity(node.id))
     }
   }
+
   private var tone: Tone { node.inspection?.tone ?? .plain }
+
   private var kind: BorderKind {
     if isHidden { return .rounded }
     if node.condition != .up { return .dashed }
     return tone == .strong || tone == .waiting ? .heavy : .rounded
   }
+
   private var badge: String { isHidden ? "" : node.badge }
+
   private var title: String {
     (isSelected ? String(Character(Glyph.selection.at(theme.glyphs))) : "") + node.name
   }
-  /// - Parameter hidden: how many fields that the lesson names there is no room for.
+
+  /// Returns the card's border. `hiddenCount` is the number of requested fields that didn't fit.
   private func frame(_ title: String, _ badge: String, hidden: Int, width: Int) -> Frame {
-    let strong = tone == .strong && node.condition == .up && !isHidden
-    let style = strong ? colour.adding(.bold) : colour
-    let more = hidden > 0 ? "\(hidden) more" : ""
+    let isStrong = tone == .strong && node.condition == .up && !isHidden
+    let style = isStrong ? colour.adding(.bold) : colour
+    let overflowNote = hidden > 0 ? "\(hidden) more" : ""
     return Frame(
-      title, right: badge, note: note(width: width), rightNote: more, kind: kind, style: style,
+      title, right: badge, note: note(width: width), rightNote: overflowNote, kind: kind, style: style,
       noteStyle: style)
   }
-  /// What is unusual about it, in the bottom edge.
+
+  /// Returns the text for the bottom border: the node's most important fault, or its side of a partition.
   private func note(width: Int) -> String {
     if let side, side.size == nil { return side.words }
     if isHidden { return "" }
     let note = unusual(width: width)
     return note.isEmpty ? side?.words ?? "" : note
   }
+
   private func unusual(width: Int) -> String {
-    let since = seconds(scene.now - node.since)
-    if node.condition == .frozen { return width < 16 ? "frozen" : "frozen \(since)" }
-    if node.condition == .down { return width < 14 ? "for \(since)" : "down \(since)" }
+    let elapsed = seconds(scene.now - node.since)
+    if node.condition == .frozen { return width < 16 ? "frozen" : "frozen \(elapsed)" }
+    if node.condition == .down { return width < 14 ? "for \(elapsed)" : "down \(elapsed)" }
     if node.slowness > 1 { return "slow ×\(node.slowness)" }
     let error = node.clockError.inMicroseconds
     if error != 0 {
-      let size = brief(Duration.microseconds(abs(error)))
-      // A sign for the word where the edge has no room for both.
-      if size.columns > width - 13 { return (error > 0 ? "+" : "-") + size }
-      return "\(error > 0 ? "ahead" : "behind") \(size)"
+      let magnitude = brief(Duration.microseconds(abs(error)))
+      // Use + or - if there's no space for "ahead" or "behind".
+      if magnitude.columns > width - 13 { return (error > 0 ? "+" : "-") + magnitude }
+      return "\(error > 0 ? "ahead" : "behind") \(magnitude)"
     }
     if node.driftPPM != 0 { return "drift \(node.driftPPM > 0 ? "+" : "")\(node.driftPPM)ppm" }
     return node.waiting > 0 ? "\(node.waiting) waiting" : ""
   }
 
-  // MARK: - The inside
+  // MARK: - The content
 
-  /// The rows, and how many fields that the lesson names are not in them.
-  private func lines(width: Int, count: Int) -> (lines: [[Span]], hidden: Int) {
+  /// Returns up to `count` rows of content, and the number of requested fields that didn't fit.
+  private func lines(width: Int, count: Int) -> (lines: [[Span]], hiddenCount: Int) {
     if node.isClient { return ([[Span(lastOperation(width: width), operationStyle)]], 0) }
     if count == 1 { return single(width: width) }
     var lines: [[Span]] = []
-    let head = head(width: width)
+    let header = self.head(width: width)
     let strip = strip(width: width)
-    let own = self.own
-    let filled = own.filter { !$0.isEmpty }
-    // What the lesson names comes before what every card has.
-    let named = isChosen ? packed(filled, width: width).count : 0
-    let all = named + (head.isEmpty ? 0 : 1) + (strip == nil ? 0 : 1)
-    let dropsHead = named > 0 && all > count && !isNamed(scene.epoch)
-    let dropsStrip = named > 0 && all - (dropsHead ? 1 : 0) > count && !isNamed(scene.strip)
-    if !head.isEmpty, !dropsHead { lines.append(head) }
+    let allFields = self.own
+    let nonEmptyFields = allFields.filter { !$0.isEmpty }
+    // Fields that the lesson asks for take priority over the header and the strip.
+    let requestedRows = isChosen ? packed(nonEmptyFields, width: width).count : 0
+    let neededRows = requestedRows + (header.isEmpty ? 0 : 1) + (strip == nil ? 0 : 1)
+    let dropsHeader = requestedRows > 0 && neededRows > count && !isNamed(scene.epoch)
+    let dropsStrip = requestedRows > 0 && neededRows - (dropsHeader ? 1 : 0) > count && !isNamed(scene.strip)
+    if !header.isEmpty, !dropsHeader { lines.append(header) }
     if let strip, !dropsStrip { lines.append([strip]) }
-    // Its memory is gone: what it showed is not there any more.
+    // A crashed node has lost its in-memory state, so it has no fields to show.
     if node.condition == .down {
-      return (Array((lines + (node.diskNews.map { [[Span($0, muted)]] } ?? [])).prefix(count)), 0)
+      if let damage = node.diskNews { lines.append([Span(damage, muted)]) }
+      return (Array(lines.prefix(count)), 0)
     }
-    let room = max(0, count - lines.count)
-    guard own.count <= room else {
-      guard isChosen else { return (lines + packed(filled, width: width).prefix(room), 0) }
-      let fields = CardFields(filled, width: width, rows: room, muted: muted)
+    let freeRows = max(0, count - lines.count)
+    guard allFields.count <= freeRows else {
+      guard isChosen else { return (lines + packed(nonEmptyFields, width: width).prefix(freeRows), 0) }
+      let fields = CardFields(nonEmptyFields, width: width, rows: freeRows, muted: muted)
       return (lines + fields.lines, fields.hidden)
     }
-    var spare = room - own.count
-    for field in own {
-      let rows = field.isEmpty ? [[]] : packed([field], width: width, spare: spare)
-      spare -= rows.count - 1
+    var spareRows = freeRows - allFields.count
+    for field in allFields {
+      let rows = field.isEmpty ? [[]] : packed([field], width: width, spare: spareRows)
+      spareRows -= rows.count - 1
       lines += rows
     }
     return (Array((lines + timers(width: width, count: count - lines.count)).prefix(count)), 0)
   }
+
   private func packed(_ fields: [Field], width: Int, spare: Int = 0) -> [[Span]] {
     CardFields.packed(fields, width: width, spare: spare, muted: muted)
   }
-  /// A large card shows each timer by its name, below a blank row.
+
+  /// Returns a blank row followed by a labeled bar for each timer, if the card is large enough.
   private func timers(width: Int, count: Int) -> [[Span]] {
     guard !isChosen, width >= 28, count > node.timers.count, node.timers.count > 1 else { return [] }
-    let name = node.timers.map(\.name.columns).max() ?? 0
+    let nameWidth = node.timers.map(\.name.columns).max() ?? 0
     return [[]]
       + node.timers.sorted { ($0.due, $0.name) < ($1.due, $1.name) }.map { timer in
-        let label = timer.name.padded(to: name) + " "
+        let label = timer.name.padded(to: nameWidth) + " "
         return [
           Span(label, muted), Span(bar(share(of: timer), width: max(0, width - label.columns)), colour),
         ]
       }
   }
 
-  /// `T3 ██████░░░`: the epoch, and how long its nearest timer still runs.
+  /// Returns the header row, which has the epoch and the time left on the next timer: `T3 ██████░░░`.
   private func head(width: Int) -> [Span] {
     var spans: [Span] = []
     if let label = scene.epochLabel(node) { spans.append(Span(label, colour.adding(.bold))) }
-    let used = spans.isEmpty ? 0 : (spans[0].text.columns + 1)
-    let room = width - used
-    guard room >= 3 else { return spans }
+    let usedWidth = spans.isEmpty ? 0 : (spans[0].text.columns + 1)
+    let freeWidth = width - usedWidth
+    guard freeWidth >= 3 else { return spans }
     if node.condition == .down {
-      spans.append(Span((spans.isEmpty ? "" : " ") + String(repeating: "·", count: room), muted))
+      spans.append(Span((spans.isEmpty ? "" : " ") + String(repeating: "·", count: freeWidth), muted))
     } else if let timer = nearestTimer, !isChosen || isNamed(scene.epoch) {
-      // Where a lesson has chosen the fields, it would have to explain the bar. Beside an epoch it does.
-      let named = spans.isEmpty && timer.name.columns + 5 <= room
-      if named { spans.append(Span(timer.name, muted)) }
-      let length = named ? room - timer.name.columns - 1 : room
+      // A lesson that chooses its fields gets the bar only along with the epoch. Other lessons wouldn't
+      // explain it.
+      let showsName = spans.isEmpty && timer.name.columns + 5 <= freeWidth
+      if showsName { spans.append(Span(timer.name, muted)) }
+      let length = showsName ? freeWidth - timer.name.columns - 1 : freeWidth
       spans.append(Span((spans.isEmpty ? "" : " ") + bar(share(of: timer), width: length), colour))
     }
     return spans
   }
-  private func isNamed(_ field: String?) -> Bool { field.map(rows.wanted.contains) ?? false }
-  private var nearestTimer: TimerView? { node.timers.min { $0.due < $1.due } }
-  private func share(of timer: TimerView) -> Double {
-    let all = Double((timer.due - timer.set).inMicroseconds)
-    return all > 0 ? Double((timer.due - scene.now).inMicroseconds) / all : 0
+
+  private func isNamed(_ field: String?) -> Bool {
+    guard let field else { return false }
+    return rows.wanted.contains(field)
   }
 
-  /// Everything in one line: the head in the left half, and beside it the strip or the first field. What a
-  /// lesson names is worth more than the bar of a timer.
-  private func single(width: Int) -> (lines: [[Span]], hidden: Int) {
-    var head = head(width: max(6, width / 2))
-    let own = self.own.filter { !$0.isEmpty }
-    var rest: Int { width - head.reduce(0) { $0 + $1.text.columns } - (head.isEmpty ? 0 : 1) }
-    func isCut(_ lines: [[Span]]) -> Bool {
+  private var nearestTimer: TimerView? { node.timers.min { $0.due < $1.due } }
+
+  /// Returns the fraction of a timer's duration that's still left, from 0 to 1.
+  private func share(of timer: TimerView) -> Double {
+    let total = Double((timer.due - timer.set).inMicroseconds)
+    return total > 0 ? Double((timer.due - scene.now).inMicroseconds) / total : 0
+  }
+
+  /// Fits the content into one row, with the header on the left and the strip or the first field on the
+  /// right. Requested fields take priority over the timer bar.
+  private func single(width: Int) -> (lines: [[Span]], hiddenCount: Int) {
+    var header = self.head(width: max(6, width / 2))
+    let nonEmptyFields = self.own.filter { !$0.isEmpty }
+    var freeWidth: Int { width - header.reduce(0) { $0 + $1.text.columns } - (header.isEmpty ? 0 : 1) }
+    func isTruncated(_ lines: [[Span]]) -> Bool {
       lines.count > 1 || lines.joined().contains { $0.text.hasSuffix("…") || $0.text.hasSuffix("… ") }
     }
-    if isChosen, !own.isEmpty, isCut(packed(own, width: rest)) {
-      head = isNamed(scene.epoch) && scene.epochLabel(node) != nil ? Array(head.prefix(1)) : []
-      let fields = CardFields(own, width: rest, rows: 1, muted: muted)
-      return ([head + (head.isEmpty ? [] : [Span(" ")]) + (fields.lines.first ?? [])], fields.hidden)
+    if isChosen, !nonEmptyFields.isEmpty, isTruncated(packed(nonEmptyFields, width: freeWidth)) {
+      header = isNamed(scene.epoch) && scene.epochLabel(node) != nil ? Array(header.prefix(1)) : []
+      let fields = CardFields(nonEmptyFields, width: freeWidth, rows: 1, muted: muted)
+      return ([header + (header.isEmpty ? [] : [Span(" ")]) + (fields.lines.first ?? [])], fields.hidden)
     }
-    if isNamed(scene.strip), own.isEmpty, isStripOfShares {
-      return ([strip(width: width)].compactMap { $0.map { [$0] } }, 0)
+    if isNamed(scene.strip), nonEmptyFields.isEmpty, isStripOfShares {
+      guard let strip = strip(width: width) else { return ([], 0) }
+      return ([[strip]], 0)
     }
-    func fitting() -> [Span]? {
-      let strip = strip(width: rest).map { [$0] }
-      let first = packed(own, width: rest).first
+    func makeDetail() -> [Span]? {
+      let strip = strip(width: freeWidth).map { [$0] }
+      let first = packed(nonEmptyFields, width: freeWidth).first
       return isChosen ? first ?? strip : strip ?? first
     }
-    var beside = fitting()
-    if beside?.contains(where: { $0.text.hasSuffix("…") }) == true, head.count > 1 {
-      // What stands beside it is worth more than the bar of a timer.
-      head.removeLast()
-      beside = fitting()
+    var detail = makeDetail()
+    if detail?.contains(where: { $0.text.hasSuffix("…") }) == true, header.count > 1 {
+      // Drop the timer bar rather than truncate the text next to it.
+      header.removeLast()
+      detail = makeDetail()
     }
-    guard let beside else { return ([self.head(width: width)], 0) }
-    return ([head + (head.isEmpty ? [] : [Span(" ")]) + beside], 0)
+    guard let detail else { return ([self.head(width: width)], 0) }
+    return ([header + (header.isEmpty ? [] : [Span(" ")]) + detail], 0)
   }
 
   private var isStripOfShares: Bool {
     guard let name = scene.strip, case .list(let items)? = node.inspection?[name] else { return false }
     return Strip(items).isOfShares
   }
+
   private func strip(width: Int) -> Span? {
     guard let name = scene.strip, let value = node.inspection?[name], value != .none else { return nil }
-    // What is on a disk is there after a crash that left the disk alone.
+    // After a crash, show the strip only if it's stored on disk and the disk is intact.
     let isDown = node.condition == .down
     if isDown, node.diskNews != nil || !scene.kept.contains(node.id) { return nil }
     guard case .list(let items) = value else { return Span(brief(value).fitted(to: width), .plain) }
-    // An empty one is named: a dot alone says nothing.
+    // Label an empty list, because a lone dot would be cryptic.
     if items.isEmpty { return Span("\(name) ·".columns <= width ? "\(name) ·" : "·", muted) }
     return Span(Strip(items).text(width: width), isDown ? muted : colour)
   }
 
-  /// What it has of the fields that the cards show.
+  /// This node's values for the fields that the cards show.
   private var own: [Field] {
     var fields: [Field] = []
     for name in rows.names {
@@ -231,12 +264,13 @@ struct NodeCard {
     }
     return fields
   }
+
   private func field(_ name: String) -> Field? {
     guard let inspection = node.inspection else { return nil }
     return inspection.fields.first { $0.name == name } ?? kernelField(name)
   }
 
-  /// A field that every node has, whatever its system.
+  /// Returns a field that the engine provides for every node, regardless of its system.
   private func kernelField(_ name: String) -> Field? {
     switch name {
     case "clock": return Field(name: name, value: .text(clock(node.clock)))
@@ -252,26 +286,29 @@ struct NodeCard {
 
   // MARK: - In a node's view
 
-  /// What was heard last from it, in the rows that there are; of a silent one nothing is known.
+  /// Draws the last message that the viewpoint received from this node, or `?` if there was none.
   private func drawHeard(on canvas: inout Canvas, in inside: Rect) {
     let width = inside.width - 2
-    guard let heard = scene.heard[node.id], width > 0 else {
+    guard let message = scene.heard[node.id], width > 0 else {
       canvas.write("?", at: Point(inside.x + inside.width / 2, inside.y + inside.height / 2), style: muted)
       return
     }
+    let elapsed = age(of: message)
     let rows =
       inside.height == 1
-      ? [Span("\(heard.text) \(age(of: heard))", muted)]
-      : [Span(width < 16 ? "\(age(of: heard)) ago" : "heard \(age(of: heard)) ago", muted), Span(heard.text)]
+      ? [Span("\(message.text) \(elapsed)", muted)]
+      : [Span(width < 16 ? "\(elapsed) ago" : "heard \(elapsed) ago", muted), Span(message.text)]
     for (row, span) in rows.enumerated() where row < inside.height {
       canvas.write([span], at: Point(inside.x + 1, inside.y + row), width: width)
     }
   }
-  private func age(of heard: Heard) -> String { seconds(scene.now - heard.time) }
+
+  private func age(of message: Heard) -> String { seconds(scene.now - message.time) }
 
   // MARK: - Clients and chips
 
   private var operation: Operation? { scene.history.last { $0.client == node.id } }
+
   private var operationStyle: Style {
     switch operation?.status {
     case .ok: theme.style(.good)
@@ -280,50 +317,52 @@ struct NodeCard {
     default: theme.style(.bad)
     }
   }
-  /// The longest account of the client's last operation that fits.
+
+  /// Returns the most detailed description of the client's last operation that fits.
   private func lastOperation(width: Int) -> String {
     guard let operation else { return "idle".fitted(to: width) }
-    let words = operation.words.map(\.text).joined(separator: " ")
+    let request = operation.words.map(\.text).joined(separator: " ")
     let end = operation.returned ?? scene.now
-    let time = operation.returned == nil ? seconds(end - operation.invoked) : brief(end - operation.invoked)
+    let duration =
+      operation.returned == nil ? seconds(end - operation.invoked) : brief(end - operation.invoked)
     let status = operation.status == .pending ? "waits" : operation.status.text
-    let answer = operation.effect == .read && operation.status == .ok ? operation.output.map(brief) : nil
-    let choices = [
-      answer.map { "\(words): \($0) \(time)" }, answer.map { "\(operation.kind): \($0) \(time)" },
-      answer.map { "\($0) \(time)" }, answer, "\(words) \(status) \(time)", "\(words) \(status)",
-      "\(operation.kind) \(status) \(time)",
+    let result = operation.effect == .read && operation.status == .ok ? operation.output.map(brief) : nil
+    let candidates = [
+      result.map { "\(request): \($0) \(duration)" }, result.map { "\(operation.kind): \($0) \(duration)" },
+      result.map { "\($0) \(duration)" }, result, "\(request) \(status) \(duration)", "\(request) \(status)",
+      "\(operation.kind) \(status) \(duration)",
       "\(operation.kind) \(status)", status,
     ]
-    let fitting = choices.compactMap { $0 }.first { $0.columns <= width }
-    return fitting ?? (operation.status == .ok ? "ok" : "not ok").fitted(to: width)
+    let bestFit = candidates.compactMap { $0 }.first { $0.columns <= width }
+    return bestFit ?? (operation.status == .ok ? "ok" : "not ok").fitted(to: width)
   }
 
   private func drawChip(on canvas: inout Canvas, in rect: Rect) {
-    let name = isSelected ? theme.style(.selection) : colour.adding(.bold)
+    let nameStyle = isSelected ? theme.style(.selection) : colour.adding(.bold)
     let title = title.fitted(to: max(3, rect.width - (badge.isEmpty ? 0 : badge.columns + 1)))
-    var spans = [Span(title, name)]
-    let rest = rect.width - title.columns - 1
+    var spans = [Span(title, nameStyle)]
+    let restWidth = rect.width - title.columns - 1
     if isHidden {
-      let heard = scene.heard[node.id].map { "\($0.text) \(age(of: $0))" }
-      spans.append(Span(" \((heard ?? "?").fitted(to: max(1, rest)))", muted))
+      let lastMessage = scene.heard[node.id].map { "\($0.text) \(age(of: $0))" }
+      spans.append(Span(" \((lastMessage ?? "?").fitted(to: max(1, restWidth)))", muted))
     } else if let side, side.size == nil {
-      spans.append(Span(" " + (side.words.columns <= rest ? side.words : side.name), .plain))
+      spans.append(Span(" " + (side.words.columns <= restWidth ? side.words : side.name), .plain))
     } else if node.isClient {
-      spans.append(Span(" " + lastOperation(width: max(0, rest)), operationStyle))
+      spans.append(Span(" " + lastOperation(width: max(0, restWidth)), operationStyle))
     } else {
       if let side { spans.append(Span(" " + side.name, .plain)) }
       if !badge.isEmpty { spans.append(Span(" " + badge, colour)) }
-      let used = spans.reduce(0) { $0 + $1.text.columns }
-      let room = max(0, rect.width - used - 1)
-      let marks = isStripOfShares ? strip(width: room) : nil
-      let inside = marks.map { [$0] } ?? single(width: room).lines.first ?? []
-      // `10…` could be 10, or 100.
-      let end = inside.last?.text.suffix(2) ?? ""
-      let isCutNumber = end.last == "…" && end.first?.isNumber == true
-      if !inside.isEmpty, node.condition == .up, !isCutNumber { spans += [Span(" ")] + inside }
+      let usedWidth = spans.reduce(0) { $0 + $1.text.columns }
+      let freeWidth = max(0, rect.width - usedWidth - 1)
+      let percentageStrip = isStripOfShares ? strip(width: freeWidth) : nil
+      let content = percentageStrip.map { [$0] } ?? single(width: freeWidth).lines.first ?? []
+      // Never show a truncated number, since `10…` could be 10 or 100.
+      let ending = content.last?.text.suffix(2) ?? ""
+      let isTruncatedNumber = ending.last == "…" && ending.first?.isNumber == true
+      if !content.isEmpty, node.condition == .up, !isTruncatedNumber { spans += [Span(" ")] + content }
     }
     canvas.fill(rect)
-    // In the middle, so that a link ends as near to it on the one side as on the other.
+    // Center a client's text, so that links end equally close to it on both sides.
     let length = min(rect.width, spans.reduce(0) { $0 + $1.text.columns })
     let start = node.isClient ? rect.x + (rect.width - length) / 2 : rect.x
     canvas.write(spans, at: Point(start, rect.y), width: rect.width)

@@ -1,21 +1,25 @@
 import Engine
 import TUI
 
-/// The places of the nodes' cards in each shape.
+/// Positions the nodes' cards according to the cluster's shape.
 struct Places {
   let members: Members
+
+  /// The size of each card.
   let size: Size
+
   let rect: Rect
-  /// The least columns between two cards.
+
+  /// The minimum number of columns between two cards.
   let gap: Int
 
   typealias Placed = (origins: [Point], regions: [(name: String, members: [Int], rect: Rect)])
 
-  /// nil when the shape does not fit at this size.
+  /// Returns the origin of each node's card and the region boxes, or nil if the boxes don't fit.
   func all() -> Placed? {
     let count = members.nodes
     guard count > 0 else { return ([], []) }
-    // Regions are seen in every shape; racks are the tiers where there are tiers.
+    // Groups are drawn as boxes in every shape except tiers, where each group becomes a tier.
     if !members.groups.isEmpty, members.shape != .tiers { return regions() }
     switch members.shape {
     case .ring, .regions: return (ring(count), [])
@@ -25,34 +29,34 @@ struct Places {
     }
   }
 
-  /// An ellipse that starts at the top and fills the room; two stand side by side.
+  /// Places the cards clockwise on an ellipse, starting at the top. Two cards go side by side.
   private func ring(_ count: Int) -> [Point] {
     if count <= 2 { return row(count) }
-    let unit = (0..<count).map { index in
+    let unitPoints = (0..<count).map { index in
       let turn = Double(index) / Double(count)
       return (x: Trigonometry.sine(turn), y: -Trigonometry.sine(turn + 0.25))
     }
-    let ys = unit.map(\.y)
-    let xs = unit.map(\.x)
+    let ys = unitPoints.map(\.y)
+    let xs = unitPoints.map(\.x)
     let top = ys.min() ?? 0
     let bottom = ys.max() ?? 1
     let left = xs.min() ?? 0
     let right = xs.max() ?? 1
-    // Wider than four times its height a ring no longer looks like one.
+    // A ring that looks more than four times as wide as it is tall no longer reads as a ring.
     let width = min(rect.width, max(rect.height * 8, size.width * 4))
     let start = rect.x + (rect.width - width) / 2
-    return unit.map { place in
+    return unitPoints.map { point in
       Point(
-        start + round((place.x - left) / (right - left) * Double(width - size.width)),
-        rect.y + round((place.y - top) / (bottom - top) * Double(rect.height - size.height)))
+        start + round((point.x - left) / (right - left) * Double(width - size.width)),
+        rect.y + round((point.y - top) / (bottom - top) * Double(rect.height - size.height)))
     }
   }
 
-  /// One row, or several where the room is narrow; two at the ends, with a lane between them.
+  /// Places the cards in a row that spans the full width, wrapping to more rows if necessary.
   private func row(_ count: Int) -> [Point] {
-    let least = size.width + (count == 2 ? 10 : 6)
-    let most = max(1, min(count, (rect.width + 6) / least))
-    let rows = (count + most - 1) / most
+    let minSlotWidth = size.width + (count == 2 ? 10 : 6)
+    let maxPerRow = max(1, min(count, (rect.width + 6) / minSlotWidth))
+    let rows = (count + maxPerRow - 1) / maxPerRow
     let perRow = (count + rows - 1) / rows
     return (0..<count).map { index in
       let row = index / perRow
@@ -64,7 +68,7 @@ struct Places {
     }
   }
 
-  /// The sizes of a tree's levels.
+  /// Returns the number of nodes on each level of a tree.
   private func levels(_ count: Int) -> [Int] {
     switch count {
     case 1: [1]
@@ -73,97 +77,109 @@ struct Places {
     default: [1, 3, count - 4]
     }
   }
+
+  /// Places the levels of a tree from top to bottom.
   private func layers(_ levels: [Int]) -> [Point] {
-    var places: [Point] = []
+    var origins: [Point] = []
     for (row, count) in levels.enumerated() {
       let y = spread(row, of: levels.count, size: size.height, from: rect.y, room: rect.height, edges: true)
-      // From edge to edge where the same room around each would leave too little between them.
+      // Drop the outer margins if equal spacing would leave too little between the cards.
       let isTight = rect.width < count * (size.width + gap + 1)
       for column in 0..<count {
         let x = spread(
           column, of: count, size: size.width, from: rect.x, room: rect.width, edges: isTight)
-        places.append(Point(x, y))
+        origins.append(Point(x, y))
       }
     }
-    return places
+    return origins
   }
 
-  /// What the names tell; else each rack a tier; else the first node in front, and behind it the rest.
+  /// Returns the nodes in each column. Tiers come from the node names if possible, and then from the groups.
+  /// Failing that, the first node goes in front of all the others.
   private func tiers(_ count: Int) -> [[Int]] {
     if !members.tiers.isEmpty { return members.tiers.flatMap(low) }
-    let grouped = members.groups.map(\.members)
-    let rest = (0..<count).filter { index in !grouped.contains { $0.contains(index) } }
-    if !grouped.isEmpty { return (rest.isEmpty ? [] : [rest]) + grouped }
+    let groups = members.groups.map(\.members)
+    let ungrouped = (0..<count).filter { index in !groups.contains { $0.contains(index) } }
+    if !groups.isEmpty { return (ungrouped.isEmpty ? [] : [ungrouped]) + groups }
     if count == 1 { return [[0]] }
-    let behind = Array(1..<count)
-    return behind.count <= 4
-      ? [[0], behind]
-      : [[0], Array(behind.prefix((behind.count + 1) / 2)), Array(behind.suffix(behind.count / 2))]
+    let backNodes = Array(1..<count)
+    return backNodes.count <= 4
+      ? [[0], backNodes]
+      : [
+        [0], Array(backNodes.prefix((backNodes.count + 1) / 2)), Array(backNodes.suffix(backNodes.count / 2)),
+      ]
   }
-  /// A tier of more than four nodes has several columns, and so has one of names in a low room.
+
+  /// Splits a tier into columns of at most four nodes, or fewer for chips in a short area.
   private func low(_ tier: [Int]) -> [[Int]] {
-    let most = size.height == 1 ? max(1, min(4, (rect.height + 1) / 2)) : 4
-    let columns = (tier.count + most - 1) / most
+    let maxRows = size.height == 1 ? max(1, min(4, (rect.height + 1) / 2)) : 4
+    let columns = (tier.count + maxRows - 1) / maxRows
     let rows = (tier.count + columns - 1) / columns
     return stride(from: 0, to: tier.count, by: rows).map { Array(tier[$0..<min($0 + rows, tier.count)]) }
   }
+
   private func columns(_ tiers: [[Int]]) -> [Point] {
-    var places = Array(repeating: Point(rect.x, rect.y), count: members.nodes)
+    var origins = Array(repeating: Point(rect.x, rect.y), count: members.nodes)
     for (column, tier) in tiers.enumerated() {
       let x = spread(column, of: tiers.count, size: size.width, from: rect.x, room: rect.width, edges: true)
       for (row, index) in tier.enumerated() {
         let y = spread(row, of: tier.count, size: size.height, from: rect.y, room: rect.height, edges: false)
-        places[index] = Point(x, y)
+        origins[index] = Point(x, y)
       }
     }
-    return places
+    return origins
   }
 
-  /// Dashed boxes side by side, with room for a wall between them.
+  /// Places the regions' boxes side by side, with space for a wall between them.
   private func regions() -> Placed? {
-    let grouped = members.groups.map(\.members)
-    let rest = (0..<members.nodes).filter { index in !grouped.contains { $0.contains(index) } }
-    let all = members.groups + (rest.isEmpty ? [] : [(name: "", members: rest)])
+    let groups = members.groups.map(\.members)
+    let ungrouped = (0..<members.nodes).filter { index in !groups.contains { $0.contains(index) } }
+    let allGroups = members.groups + (ungrouped.isEmpty ? [] : [(name: "", members: ungrouped)])
     let gap = 7
-    guard let widths = widths(of: all.map(\.members.count), room: rect.width - gap * (all.count - 1)),
+    guard
+      let widths = widths(of: allGroups.map(\.members.count), room: rect.width - gap * (allGroups.count - 1)),
       rect.height >= size.height + 2
     else { return nil }
     var origins = Array(repeating: Point(rect.x, rect.y), count: members.nodes)
     var boxes: [(name: String, members: [Int], rect: Rect)] = []
     var x = rect.x
-    for (column, group) in all.enumerated() {
+    for (column, group) in allGroups.enumerated() {
       let box = Rect(x: x, y: rect.y, width: widths[column], height: rect.height)
       x += widths[column] + gap
       boxes.append((group.name, group.members, box))
       let inner = Rect(x: box.x + 2, y: box.y + 1, width: box.width - 4, height: box.height - 2)
-      for (place, index) in zip(inside(inner, group.members.count, column), group.members) {
-        origins[index] = place
+      for (origin, index) in zip(inside(inner, group.members.count, column), group.members) {
+        origins[index] = origin
       }
     }
     return (origins, boxes)
   }
-  /// How wide the boxes are: alike, but where one needs two columns of cards that has them first.
+
+  /// Returns the width of each box, or nil if they don't fit. Widths are equal unless a box needs more for
+  /// two columns of cards.
   private func widths(of counts: [Int], room: Int) -> [Int]? {
-    let least = counts.map { count in
+    let minWidths = counts.map { count in
       let isStack = count <= 2 || count * (size.height + 1) - 1 <= rect.height - 2
       return isStack ? size.width + 4 : twoColumns + 4
     }
-    let each = room / max(1, counts.count)
-    if least.allSatisfy({ $0 <= each }) { return counts.map { _ in each } }
-    let spare = room - least.reduce(0, +)
-    return spare < 0 ? nil : least.map { $0 + spare / counts.count }
+    let equalWidth = room / max(1, counts.count)
+    if minWidths.allSatisfy({ $0 <= equalWidth }) { return counts.map { _ in equalWidth } }
+    let spareWidth = room - minWidths.reduce(0, +)
+    return spareWidth < 0 ? nil : minWidths.map { $0 + spareWidth / counts.count }
   }
-  /// The columns of two cards side by side in a region. Names alone can stand closer.
+
+  /// The width of two cards side by side in a region. Chips can be closer together.
   private var twoColumns: Int { 2 * size.width + (size.height == 1 ? 2 : 5) }
-  /// The places in one region: a stack, or a triangle of three, or two columns.
+
+  /// Places the cards of one region in a stack, a triangle or two columns.
   private func inside(_ box: Rect, _ count: Int, _ column: Int) -> [Point] {
     let isWide = box.width >= twoColumns
     if count == 3, isWide {
-      let near = column == 0 ? box.maxX - size.width : box.x
-      let far = column == 0 ? box.x : box.maxX - size.width
+      let innerX = column == 0 ? box.maxX - size.width : box.x
+      let outerX = column == 0 ? box.x : box.maxX - size.width
       return [
-        Point(near, box.y + (box.height - size.height) / 2), Point(far, box.y),
-        Point(far, box.maxY - size.height),
+        Point(innerX, box.y + (box.height - size.height) / 2), Point(outerX, box.y),
+        Point(outerX, box.maxY - size.height),
       ]
     }
     let perRow = count > 2 && isWide ? 2 : 1
@@ -175,19 +191,21 @@ struct Places {
     }
   }
 
-  /// The start of item `index` of `count`: from edge to edge, or with the same room around each.
+  /// Returns the start of item `index` when `count` items are distributed over `length`, either from edge to
+  /// edge or with equal space around each.
   private func spread(_ index: Int, of count: Int, size: Int, from: Int, room: Int, edges: Bool) -> Int {
     guard count > 1 else { return from + (room - size) / 2 }
     if edges { return from + (room - size) * index / (count - 1) }
-    let cell = Double(room) / Double(count)
-    return from + round(cell * (Double(index) + 0.5) - Double(size) / 2)
+    let slot = Double(room) / Double(count)
+    return from + round(slot * (Double(index) + 0.5) - Double(size) / 2)
   }
+
   private func round(_ value: Double) -> Int { Int(value.rounded()) }
 }
 
-/// Sines without a mathematical library, for at most nine places on a ring.
+/// Trigonometry for placing cards on a ring, without depending on the C math library.
 enum Trigonometry {
-  /// The sine of a part of a full turn.
+  /// Returns the sine of an angle given in turns, where 1 is a full circle. It uses a Taylor series.
   static func sine(_ turn: Double) -> Double {
     var angle = (turn - turn.rounded(.down)) * 2 * Double.pi
     if angle > Double.pi { angle -= 2 * Double.pi }

@@ -1,10 +1,11 @@
 import Engine
 
-/// A message that did not arrive, and why.
+/// A lost message, with the time and the reason.
 package struct Loss: Equatable, Sendable {
   package var message: MessageName
   package var time: Instant
   package var reason: LossReason
+
   package init(message: MessageName, time: Instant, reason: LossReason) {
     self.message = message
     self.time = time
@@ -13,9 +14,13 @@ package struct Loss: Equatable, Sendable {
 }
 
 extension LinkView {
-  /// Whether a command did something to it alone: not a partition.
+  /// Whether the link has a fault of its own, as opposed to just being partitioned.
   var isTouched: Bool { isCut || !cutKinds.isEmpty || cloggedUntil != nil || isChanged }
+
+  /// Whether the link has a fault or is partitioned.
   package var isUnusual: Bool { isTouched || isParted }
+
+  /// A copy of the link without its clog.
   var unclogged: LinkView {
     LinkView(
       delay: delay, usual: usual, lossPPM: lossPPM, duplicatePPM: duplicatePPM, reorderPPM: reorderPPM,
@@ -25,7 +30,8 @@ extension LinkView {
 
 extension NodeView {
   package var isSpare: Bool { inspection?.isSpare == true }
-  /// Its role, or why it has none just now.
+
+  /// The badge for the node's card: its role, or `DOWN` or `FROZEN`.
   package var badge: String {
     switch condition {
     case .down: "DOWN"
@@ -33,7 +39,8 @@ extension NodeView {
     case .up: (inspection?.badge ?? "") + (inspection?.tone == .bad ? "!" : "")
     }
   }
-  /// What a crash did to the disk, in a few words; nil where it left it alone.
+
+  /// A short description of what the crash did to the disk, or nil if the disk is intact.
   package var diskNews: String? {
     switch crash {
     case .wipe: "disk wiped"
@@ -44,42 +51,58 @@ extension NodeView {
   }
 }
 
-/// One direction between two endpoints.
+/// One direction of the link between two endpoints.
 package struct Direction: Hashable, Sendable {
   package var from: NodeID
   package var to: NodeID
+
   package init(_ from: NodeID, _ to: NodeID) {
     self.from = from
     self.to = to
   }
+
   package var reversed: Direction { Direction(to, from) }
 }
 
-/// A running simulation as the panes see it: what a world says at one instant, and nothing of its system.
+/// A snapshot of the world at one instant, in the system-independent form that panes draw.
 package struct Scene: Sendable {
   package var shape: Shape
-  /// Which field colours a node, and which is drawn as a strip.
+
+  /// The field that determines a node's color, such as Raft's term.
   package let epoch: String?
+
+  /// The field that's drawn as a `Strip`, such as a log.
   package let strip: String?
-  /// The first letter of the epoch, as a label has it.
+
+  /// The prefix of epoch labels, such as `T` for "term".
   private let epochLetter: String
+
   package var roster: Roster
   package var now: Instant
   package var nodes: [NodeView]
   package var flights: [MessageView] = []
-  /// What was lost in the last 600 ms of the run.
+
+  /// The most recent loss in each direction, going back at most `lossDisplayDuration`.
   package var losses: [Loss] = []
-  /// Links that are not as usual.
+
+  /// The links that have a fault or are partitioned.
   package var links: [Direction: LinkView] = [:]
+
+  /// The sides of the current partition, or an empty array if there is none.
   package var sides: [[NodeID]] = []
-  /// The first of the nodes that decide by majority; nil if nobody votes.
+
+  /// The index of the first voting node, or nil if the system doesn't vote.
   var firstVoter: Int? = 0
+
   package var history: [Operation] = []
-  /// Nodes that are down and have their strip on the disk.
+
+  /// The crashed nodes whose strip field is stored on disk, and so survives.
   package var kept: Set<NodeID> = []
-  /// In a node's view: what was heard last from each of the others.
+
+  /// With a viewpoint, the last message that it received from each peer.
   package var heard: [NodeID: Heard] = [:]
-  /// In a node's view: the field in which the one who looks names each of the others, such as `suspects`.
+
+  /// With a viewpoint, the field in which it lists each peer, such as `suspects`.
   package var named: [NodeID: String] = [:]
 
   package init(
@@ -94,7 +117,7 @@ package struct Scene: Sendable {
     self.nodes = nodes
   }
 
-  /// How long a loss stays on the screen, in time of the run.
+  /// How long a loss stays on the screen, in simulated time.
   package static let lossSpan = Duration.milliseconds(600)
 
   package init(_ world: any World) {
@@ -110,37 +133,39 @@ package struct Scene: Sendable {
     for node in nodes where node.condition == .down {
       if world.disk(of: node.id).contains(where: { $0.name == strip }) { kept.insert(node.id) }
     }
-    // Most of the time there is nothing to look for.
+    // Skip the quadratic scan in the common case that no link has a fault.
     for from in world.areLinksUsual ? [] : roster.ids {
       for to in roster.ids where from != to {
         let link = world.link(from: from, to: to)
         if link.isUnusual { links[Direction(from, to)] = link }
       }
     }
-    // A burst of events must not make a frame slow: only losses are described, and only the last lines looked
-    // at.
+    // Search only the most recent records, so that a burst of events can't slow down a frame.
     for index in world.losses(since: now - Self.lossSpan, among: 2_000) {
-      let line = world.traceLine(index)
-      guard let message = line.message else { continue }
-      // There is no cut any more that it could be seen at.
-      if line.loss == .partition, sides.isEmpty { continue }
-      // One sign for each direction: what was lost there last.
+      let record = world.traceLine(index)
+      guard let message = record.message else { continue }
+      // The partition has healed, so there's no wall to draw this loss at.
+      if record.loss == .partition, sides.isEmpty { continue }
+      // Keep only the most recent loss in each direction.
       if losses.contains(where: { $0.message.from == message.from && $0.message.to == message.to }) {
         continue
       }
-      losses.append(Loss(message: message, time: line.time, reason: line.loss ?? .chance))
+      losses.append(Loss(message: message, time: record.time, reason: record.loss ?? .chance))
     }
     losses.reverse()
   }
 
   package func node(_ id: NodeID) -> NodeView? { place(of: id).map { nodes[$0] } }
-  /// Where a node is among `nodes`: at its own number, but where a node sees itself alone.
+
+  /// Returns a node's index in `nodes`. That's the same as its ID unless the scene has only some of the
+  /// nodes.
   private func place(of id: NodeID) -> Int? {
     if nodes.indices.contains(id.index), nodes[id.index].id == id { return id.index }
     return nodes.firstIndex { $0.id == id }
   }
 
-  /// The epoch of a node where the system has one, its place else: what its colour is made from.
+  /// Returns the index of an endpoint's color: its epoch if the system has epochs, and otherwise its ID. With
+  /// epochs, a client takes the color of its nearest node.
   package func identity(_ id: NodeID) -> Int {
     guard epoch != nil else { return id.index }
     if roster.isClient(id), let near = roster.client(id)?.near, let node = roster.id(named: near) {
@@ -148,11 +173,13 @@ package struct Scene: Sendable {
     }
     return place(of: id).flatMap { epochNumber(nodes[$0].inspection) } ?? id.index
   }
+
   private func epochNumber(_ inspection: Inspection?) -> Int? {
     guard let epoch, case .int(let number)? = inspection?[epoch] else { return nil }
     return number
   }
-  /// `T3`: the first letter of the epoch's field, and its number.
+
+  /// Returns a label such as `T3`, made of the epoch field's initial and its value.
   package func epochLabel(_ node: NodeView) -> String? {
     epochNumber(node.inspection).map { epochLetter + String($0) }
   }
@@ -162,6 +189,17 @@ package struct Scene: Sendable {
 package enum Selection: Equatable, Sendable {
   case node(NodeID), message(MessageName), link(Direction)
 
-  /// The node, where it is one.
+  /// The selected node, or nil if something else is selected.
   package var node: NodeID? { if case .node(let id) = self { id } else { nil } }
+}
+
+/// The last message that a node received from a peer, timed by the receiver's clock.
+package struct Heard: Equatable, Sendable {
+  package var text: String
+  package var time: Instant
+
+  package init(_ text: String, at time: Instant) {
+    self.text = text
+    self.time = time
+  }
 }

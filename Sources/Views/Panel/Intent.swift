@@ -6,9 +6,9 @@ package enum Intent: Sendable {
   // The screen
   case status(StatusLine)
   case focus(PanelID)
-  /// Returns the stage to the cluster.
+  /// Puts the cluster back on the stage.
   case closeView
-  /// Opens the prompt with the start of a command.
+  /// Opens the command prompt, prefilled with the given text.
   case prompt(String)
   /// Runs a command as if the learner had typed it, so that the lesson notices.
   case run(PanelCommand)
@@ -45,8 +45,8 @@ package enum Intent: Sendable {
   /// Sets the learner's confidence, from 1 to 3, or clears it.
   case rate(confidence: Int?)
 
-  /// Shows a sentence in the status line. The hint is dropped first when space is short.
-  static func say(_ sentence: String, hint: String? = nil) -> Intent {
-    .status(StatusLine(text: sentence, hint: hint))
+  /// Shows a message in the status line. The hint is dropped first when space is tight.
+  static func say(_ message: String, hint: String? = nil) -> Intent {
+    .status(StatusLine(text: message, hint: hint))
   }
 }

@@ -1,5 +1,5 @@
-// Cursors and scroll offsets move through these functions. Any list on screen can be empty, or can shrink
-// between two keys when the run is rewound, so none of them assumes that an index is still valid.
+// Index arithmetic for cursors and scroll offsets. Any list on screen can be empty, or can shrink between two
+// key presses when the run is rewound, so nothing here assumes that an index is still valid.
 
 extension Int {
   /// Returns the nearest value from 0 through `last`, or 0 if `last` is negative, as it is for an empty list.
@@ -7,7 +7,8 @@ extension Int {
 }
 
 extension Range<Int> {
-  /// Returns the index `step` places from `current`, wrapping around at both ends; nil for an empty range.
+  /// Returns the index `step` positions from `current`, wrapping around at both ends, or nil if the range is
+  /// empty.
   ///
   /// Without a current index, a step forward lands on the first index and a step back on the last.
   package func cycle(from current: Int?, by step: Int) -> Int? {
@@ -19,12 +20,13 @@ extension Range<Int> {
 }
 
 extension Array {
-  /// The element at an index; nil if the index is out of bounds.
+  /// The element at an index, or nil if the index is out of bounds.
   package subscript(ifPresent index: Int) -> Element? { indices.contains(index) ? self[index] : nil }
 }
 
 extension Array where Element: Equatable {
-  /// Returns the element `step` places from `current`, wrapping around at both ends; nil for an empty array.
+  /// Returns the element `step` positions from `current`, wrapping around at both ends, or nil if the array
+  /// is empty.
   ///
   /// If `current` isn't in the array, a step forward lands on the first element and a step back on the last.
   package func cycle(from current: Element?, by step: Int) -> Element? {

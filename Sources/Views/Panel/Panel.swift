@@ -52,24 +52,28 @@ extension Panel {
 struct Availability: OptionSet {
   let rawValue: Int
 
-  /// The layout gives the panel a place if there's room.
+  /// The layout shows the panel if it fits.
   static let open = Availability(rawValue: 1 << 0)
+
   /// Tab stops at the panel.
   static let focusable = Availability(rawValue: 1 << 1)
+
   static let all: Availability = [.open, .focusable]
 }
 
 /// The space that a panel wants, in cells, including its border.
 struct PreferredSize: Equatable, Sendable {
   var size: Size
+
   /// The narrowest width at which the content is still readable.
   var minimumWidth: Int
 }
 
-/// What all panels share while one frame is drawn.
+/// The state that all panels share while one frame is drawn.
 package struct PanelFrame {
   /// The cluster, limited to what the viewpoint knows.
   package let scene: Scene
+
   package let theme: Theme
   let cache: DiagramCache
 
@@ -84,14 +88,19 @@ package struct PanelFrame {
 package struct PanelStatus {
   /// A more specific title than `PanelInfo.title`.
   var title: String?
-  /// Keys that replace the footer's usual ones while the panel has focus.
+
+  /// Keys that replace the footer's default ones while the panel has focus.
   package var footer: [(key: String, label: String)]?
+
   /// Whether Enter acts on something in the panel. Otherwise it advances the lesson.
   package var handlesEnter = false
-  /// If set, the panel takes focus when it's the learner's turn, and the status line shows this sentence.
+
+  /// If set, the panel takes focus when it's the learner's turn, and the status line shows this text.
   package var invitation: String?
+
   /// The argument of the `view` command that reproduces what the panel shows, for the `v` cycle.
   var viewArgument = ""
+
   /// Whether Esc leaves the panel on the stage.
   package var isPinned = false
 }

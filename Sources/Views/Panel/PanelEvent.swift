@@ -3,7 +3,7 @@ import Conditions
 import Engine
 import TUI
 
-/// Input for a panel. Where a case has a default, it applies if the panel returns nil.
+/// An input event for a panel. The default behavior described for a case applies if the panel returns nil.
 package enum PanelEvent: Sendable {
   /// An arrow key. By default, it moves the selection in the cluster.
   case move(Move)
@@ -13,7 +13,7 @@ package enum PanelEvent: Sendable {
   case digit(Int)
   /// The undo key. By default, it undoes the last action in the run.
   case undo
-  /// Esc. By default, it returns the stage to the cluster.
+  /// Esc. By default, it puts the cluster back on the stage.
   case close
   case click(Click)
   /// The mouse wheel: 1 for down, -1 for up.
@@ -24,7 +24,7 @@ package enum PanelEvent: Sendable {
   case why
   /// One of `PanelInfo.commands`.
   case command(PanelCommand)
-  /// The panel took the stage. By default, the status line shows its title.
+  /// The panel was put on the stage. By default, the status line shows its title.
   case show(argument: String)
   /// The lesson turned to another page.
   case pageChanged
@@ -48,10 +48,11 @@ package enum Move: Hashable, Sendable {
 
   /// 1 for right and down, -1 for left and up.
   package var step: Int { self == .right || self == .down ? 1 : -1 }
+
   package var isVertical: Bool { self == .up || self == .down }
 }
 
-/// A mouse click, with whatever the cluster has drawn at that point.
+/// A mouse click, along with whatever the cluster diagram shows at that point.
 package struct Click: Sendable {
   let point: Point
   let target: Selection?
@@ -64,7 +65,7 @@ package struct Click: Sendable {
   }
 }
 
-/// A command that a panel carries out.
+/// A command that a panel executes.
 package enum PanelCommand: Hashable, Sendable {
   /// A change to how much time one cell of the space-time diagram covers.
   package enum Scale: String, CaseIterable, Sendable { case finer, coarser, usual }
@@ -74,9 +75,9 @@ package enum PanelCommand: Hashable, Sendable {
   case label(CausalOrder)
   /// Claims how two named events are ordered.
   case labelEvents(EventLabel)
-  /// Claims the order in which client operations took effect. An empty order starts judging.
+  /// Claims the order in which client operations took effect. An empty order starts the ordering exercise.
   case order(GivenOrder)
-  /// Draws a snapshot, or with nil, moves its line to the selected event.
+  /// Draws a snapshot's cut. Nil moves the current cut to the selected event.
   case snapshot(GlobalSnapshot?)
   case filter(EventFilter)
 
@@ -102,6 +103,6 @@ package enum PanelCommand: Hashable, Sendable {
     }
   }
 
-  /// The panel that carries out the command.
+  /// The panel that executes the command.
   package var panel: PanelID? { PanelInfo.all.first { $0.commands.contains(verb) }?.id }
 }

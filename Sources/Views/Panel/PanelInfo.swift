@@ -7,7 +7,7 @@ package struct PanelID: Hashable, Sendable {
   package let rawValue: String
   init(_ rawValue: String) { self.rawValue = rawValue }
 
-  // Bars have a place in the layout, but they aren't panels and never get focus.
+  // Bars take part in the layout, but they aren't panels and never get focus.
   package static let title = PanelID("title")
   package static let status = PanelID("status")
   package static let footer = PanelID("footer")
@@ -24,28 +24,36 @@ package struct PanelID: Hashable, Sendable {
 
   /// The panel's description, or nil for a bar.
   package var info: PanelInfo? { index.map { PanelInfo.all[$0] } }
+
   /// The panel's position in `panelTypes`, or nil for a bar.
   var index: Int? { Self.indices[self] }
 
   private static let indices = Dictionary(uniqueKeysWithValues: zip(PanelInfo.all.map(\.id), 0...))
+
   private static let byName = Dictionary(
     uniqueKeysWithValues: PanelInfo.all.flatMap { info in
       ([info.id.rawValue] + info.names).uniqued().map { ($0, info.id) }
     })
 }
 
-/// The fixed facts about a panel, from which its commands, keys and help are derived.
+/// A panel's static description, from which its commands, keys and help are derived.
 package struct PanelInfo: Sendable {
   package let id: PanelID
+
   /// The panel's name at the start of a sentence, such as "The bar chart".
   let title: String
+
   /// Other names that lessons and `focus` accept.
   var aliases: [String] = []
+
   package var traits: Traits = []
-  /// How the panel takes the stage, or nil if it never does.
+
+  /// How to put the panel on the stage, or nil if it never goes there.
   package var view: ViewInfo?
+
   /// The keys that arrive as `PanelEvent.key` while the panel has focus.
   package var keys: [PanelKey] = []
+
   /// The commands that arrive as `PanelEvent.command`, whichever panel has focus.
   var commands: [ViewVerb] = []
 
@@ -56,6 +64,7 @@ package struct PanelInfo: Sendable {
 
   fileprivate var names: [String] { [view?.name ?? id.rawValue] + aliases }
 
+  /// Options that change how the rest of the screen treats a panel.
   package struct Traits: OptionSet, Sendable {
     package let rawValue: Int
     package init(rawValue: Int) { self.rawValue = rawValue }
@@ -63,33 +72,44 @@ package struct PanelInfo: Sendable {
     /// The panel stays visible in a node's view, because it shows only what that node could know, or nothing
     /// about the run. Any other panel is replaced by a placeholder.
     static let supportsViewpoint = Traits(rawValue: 1 << 0)
+
     /// Tab reaches the panel before the ones that the lesson opens.
     static let primary = Traits(rawValue: 1 << 1)
+
     /// `/` searches this panel instead of the events.
     package static let searchable = Traits(rawValue: 1 << 2)
+
     /// The mouse wheel moves the panel's cursor instead of the playhead.
     package static let scrollable = Traits(rawValue: 1 << 3)
+
     /// A click doesn't focus the panel, and dragging repeats the click.
     package static let draggable = Traits(rawValue: 1 << 4)
+
     /// The footer lists the panel's keys after the playback keys.
     package static let secondaryKeys = Traits(rawValue: 1 << 5)
+
     /// The panel appears whenever it's needed, so a lesson can't ask for it.
     static let automatic = Traits(rawValue: 1 << 6)
   }
 }
 
-/// How a panel takes the stage, which is the large area where the cluster normally is.
+/// Describes how to put a panel on the stage, the large area that normally shows the cluster.
 package struct ViewInfo: Sendable {
   /// The name in `view NAME`.
   package let name: String
+
   /// The command's line in the help, or nil to leave it out.
   package var help: String?
+
   /// A typical argument, for the help.
   package var exampleArgument = ""
+
   /// Parses the optional argument after the name, which arrives in `PanelEvent.show`.
   package var parseArgument: (@Sendable (inout TokenReader) throws(Diagnostic) -> String)?
-  /// Returns the arguments that `v` steps through. The default is one stop with no argument.
+
+  /// Returns the arguments that `v` cycles through. By default, the view appears once, with no argument.
   var cycle: @Sendable (ViewContext) -> [String] = { _ in [""] }
+
   var placement = Placement.besideCluster
 
   /// Where the panel goes when a lesson opens it.
@@ -112,15 +132,18 @@ package struct ViewInfo: Sendable {
 package struct PanelKey: Sendable {
   package let key: Key
   package let help: String
+
   /// A word or two for the footer, or nil to leave the key out of it.
   package var label: String?
-  /// A command that does the same as the key, for the help.
+
+  /// An equivalent command, for the help.
   package var example = ""
-  /// Why the key is unavailable whenever the panel doesn't handle it, such as "needs a selected node".
+
+  /// The reason to show when the panel doesn't handle the key, such as "needs a selected node".
   package var requirement: String?
 }
 
-/// A panel on the stage, as the `view` command names it.
+/// A panel on the stage, along with the argument that `view` passed to it.
 package struct StagedView: Hashable, Sendable {
   package let panel: PanelID
   package var argument = ""

@@ -5,11 +5,11 @@ import TUI
 
 /// Everything that a panel may read: the run, the lesson and the state of the screen.
 ///
-/// A context is cheap to make because it shares storage with the session. For the same reason, don't keep one
-/// while the session changes, or the whole trace gets copied.
+/// A context is cheap to create because it shares storage with the session. For the same reason, don't hold
+/// on to one while the session changes, or copy-on-write duplicates the whole trace.
 ///
-/// `world` and `session` know everything. A panel that supports a viewpoint reads `scene`, `now`, `history`,
-/// `localTime` and `canSee` instead, which are limited to what that node knows.
+/// `world` and `session` give a global view. A panel that supports a viewpoint reads `scene`, `now`,
+/// `history`, `localTime` and `canSee` instead, which are limited to what that node knows.
 package struct ViewContext {
   let session: Session
   let lesson: LessonRun?
@@ -18,26 +18,37 @@ package struct ViewContext {
   package var focus: PanelID
   let stage: PanelID
   private let isSpaceTimeDismissed: Bool
+
   /// The panels that the lesson opens besides the cluster, most important first.
   package let lessonPanels: [PanelID]
+
   /// Where the panel that's handling an event is on the screen, or nil if it isn't visible.
   var rect: Rect?
 
   package var selection: Selection?
+
   /// The node whose knowledge limits what's shown, or nil to show everything.
   package var viewpoint: NodeID?
+
   package var isPlaying = false
   package var isReplay = false
+
   /// Whether the page has a scripted run that hasn't started yet.
   package var isBeforeRun = false
+
   /// Whether the page's run has reached its end and can't be played any further.
   package var isAtPlayEnd = false
+
   package var searchText = ""
+
   /// The status line, or nil while an overlay covers it.
   package var status: StatusLine?
+
   /// Each endpoint's side, 0 or 1, while a partition is being edited.
   package var partitionSides: [NodeID: Int]?
+
   package var nextLessonTitle: String?
+
   /// The errors in the lesson file that an author is editing, or nil outside author mode.
   package var authoringProblems: [String]?
 
@@ -58,6 +69,7 @@ package struct ViewContext {
   var world: any World { session.world }
   var roster: Roster { session.world.roster }
   var text: CommandText { session.text }
+
   // Inlining this crashes the optimizer's CopyPropagation pass in Swift 6.3.1.
   @inline(never) var selectedNode: NodeID? { selection?.node }
 
@@ -65,10 +77,13 @@ package struct ViewContext {
 
   /// The cluster as the viewpoint knows it. This is built on every access, so draw with `PanelFrame.scene`.
   package var scene: Scene { viewpoint.map { Scene(world, seenBy: $0) } ?? Scene(world) }
+
   /// The current time on the viewpoint's clock.
   package var now: Instant { viewpoint.map { world.node($0).clock } ?? session.now }
-  /// The viewpoint's clock, or nil where times are true times.
+
+  /// The viewpoint's clock, or nil if there's no viewpoint and the screen shows true time.
   var localClock: OwnClock? { viewpoint.map { OwnClock(of: $0, in: world) } }
+
   /// The client operations that the viewpoint knows about.
   var history: [Operation] { world.history.filter { canSee($0.client) } }
 
@@ -80,10 +95,10 @@ package struct ViewContext {
 
   // MARK: The screen
 
-  /// The picture of the run that gets focus after something is selected.
+  /// The panel that gets focus after something is selected.
   package var home: PanelID { focus == .spaceTime && showsSpaceTime ? .spaceTime : stage }
 
-  /// Whether the space-time diagram is visible. In free play, it opens by itself if there's room.
+  /// Whether the space-time diagram is visible. In free play, it opens automatically if it fits.
   package var showsSpaceTime: Bool {
     stage == .spaceTime || lesson == nil && !isSpaceTimeDismissed && stage == .diagram && fitsBothDiagrams
   }
@@ -99,22 +114,24 @@ package struct ViewContext {
 
   // MARK: The lesson
 
-  /// Returns the words after a panel's name in the lesson's `panel:` line.
+  /// Returns the text after a panel's name in the lesson's `panel:` line.
   func lessonArgument(for panel: PanelID) -> String? { lesson?.layout.subjects[panel.rawValue] }
 
   /// Whether the lesson is still waiting for the current run to end.
   var isRunUndecided: Bool {
     guard let lesson, lesson.stage == .open else { return false }
-    return lesson.runEnd.map { session.now < $0 } ?? lesson.hasOwnRun
+    guard let runEnd = lesson.runEnd else { return lesson.hasOwnRun }
+    return session.now < runEnd
   }
 
-  /// The footer's entry for the hint key, if the page has hints.
+  /// The footer item for the hint key, or an empty array if the page has no hints.
   var hintKey: [(key: String, label: String)] { lesson?.page.hints.isEmpty == false ? [("H", "hint")] : [] }
 }
 
 /// Receives progress from a slow search, and can cancel it.
 package protocol ProgressReporting: Sendable {
   func begin(_ title: String)
+
   /// Records the completed fraction, from 0 to 1. Returns false if the work has been canceled.
   func report(_ fraction: Double) -> Bool
 }

@@ -2,54 +2,60 @@ import Engine
 import Wording
 
 extension Scene {
-  /// Creates the scene as one node knows it: its own state, and what it has heard, dated by its own clock.
+  /// Creates the scene from one node's point of view: its own state and the messages it has received, with
+  /// times read from its local clock.
   init(_ world: any World, seenBy id: NodeID) {
     self.init(world)
-    let own = OwnClock(of: id, in: world)
-    now = own.reading(at: now)
-    nodes = nodes.map { $0.id == id ? $0.seenByItself(own) : $0.unknown }
+    let localClock = OwnClock(of: id, in: world)
+    now = localClock.reading(at: now)
+    nodes = nodes.map { $0.id == id ? $0.seenByItself(localClock) : $0.unknown }
     flights = []
     losses = []
     links = [:]
     sides = []
-    history = history.filter { $0.client == id }.map { $0.dated(own) }
-    heard = Self.lastMessages(to: id, own, in: world)
+    history = history.filter { $0.client == id }.map { $0.dated(localClock) }
+    heard = Self.lastMessages(to: id, localClock, in: world)
     named = Self.mentions(by: id, in: world)
   }
 
-  /// Returns, for each other node, the first of a node's fields that lists it.
+  /// Maps each node that appears in one of the given node's list fields to the name of the first such field.
   private static func mentions(by id: NodeID, in world: any World) -> [NodeID: String] {
     let inspection = world.node(id).inspection
-    var named: [NodeID: String] = [:]
+    var fieldNames: [NodeID: String] = [:]
     for field in world.schema.nodeFields where field.type == .list(.node) {
       guard case .list(let names)? = inspection?[field.name] else { continue }
       for case .text(let name) in names {
-        if let other = world.roster.id(named: name), named[other] == nil { named[other] = field.name }
+        if let other = world.roster.id(named: name), fieldNames[other] == nil {
+          fieldNames[other] = field.name
+        }
       }
     }
-    return named
+    return fieldNames
   }
 
-  /// Returns the last message from each other node. Only recent events are searched, to keep frames fast.
-  private static func lastMessages(to id: NodeID, _ own: OwnClock, in world: any World) -> [NodeID: Heard] {
-    var heard: [NodeID: Heard] = [:]
+  /// Returns the last message received from each peer. Only recent events are searched, to keep frames fast.
+  private static func lastMessages(
+    to id: NodeID, _ localClock: OwnClock, in world: any World
+  ) -> [NodeID: Heard] {
+    var messages: [NodeID: Heard] = [:]
     let count = world.traceCount
-    for index in stride(from: count - 1, through: max(0, count - 5_000), by: -1) {
+    let maxRecords = 5_000
+    for index in stride(from: count - 1, through: max(0, count - maxRecords), by: -1) {
       guard world.traceKind(index) == .receive else { continue }
       let event = world.traceEvent(index)
-      guard event.node == id, let other = event.other, heard[other] == nil else { continue }
+      guard event.node == id, let peer = event.other, messages[peer] == nil else { continue }
       guard let payload = world.traceLine(index).payload else { continue }
-      // `heartbeat 26` for `heartbeat count=26`.
+      // Shorten `heartbeat count=26` to `heartbeat 26`.
       let words = [payload.name] + payload.parts.prefix(1).map(\.words)
-      heard[other] = Heard(words.joined(separator: " "), at: own.reading(at: event.time))
-      if heard.count == world.roster.count - 1 { break }
+      messages[peer] = Heard(words.joined(separator: " "), at: localClock.reading(at: event.time))
+      if messages.count == world.roster.count - 1 { break }
     }
-    return heard
+    return messages
   }
 }
 
 extension NodeView {
-  /// The node as others know it before they hear from it, which is only by name.
+  /// A copy with everything but the node's identity removed.
   fileprivate var unknown: NodeView {
     NodeView(
       id: id, name: name, isClient: isClient, condition: .up, since: .zero, slowness: 1, clock: .zero,
@@ -57,25 +63,28 @@ extension NodeView {
   }
 
   /// Returns the node as it knows itself. It can't tell that it's frozen or slow, or that its clock is off.
-  fileprivate func seenByItself(_ own: OwnClock) -> NodeView {
+  fileprivate func seenByItself(_ localClock: OwnClock) -> NodeView {
     let isDown = condition == .down
     return NodeView(
       id: id, name: name, isClient: isClient, condition: isDown ? .down : .up,
-      since: isDown ? own.reading(at: since) : .zero, slowness: 1, clock: clock, clockError: .zero,
+      since: isDown ? localClock.reading(at: since) : .zero, slowness: 1, clock: clock, clockError: .zero,
       driftPPM: 0,
       inspection: isDown ? nil : inspection,
       timers: timers.map {
-        TimerView(name: $0.name, about: $0.about, set: own.reading(at: $0.set), due: own.reading(at: $0.due))
+        TimerView(
+          name: $0.name, about: $0.about, set: localClock.reading(at: $0.set),
+          due: localClock.reading(at: $0.due))
       }, lamport: 0, vector: [], waiting: 0)
   }
 }
 
 extension Operation {
   /// Returns the operation with its times read from the client's clock.
-  fileprivate func dated(_ own: OwnClock) -> Operation {
+  fileprivate func dated(_ localClock: OwnClock) -> Operation {
     Operation(
       number: number, client: client, words: words, kind: kind, effect: effect, key: key, input: input,
-      invoked: own.reading(at: invoked), node: node, returned: returned.map(own.reading), status: status,
+      invoked: localClock.reading(at: invoked), node: node, returned: returned.map(localClock.reading),
+      status: status,
       output: output, attempts: attempts, begun: begun, ended: ended)
   }
 }

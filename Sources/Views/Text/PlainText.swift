@@ -1,12 +1,14 @@
 import TUI
 
-/// How sentences become lines of a terminal that only prints: wrapped, and with signs that it has.
+/// Formats text for plain mode, by wrapping it and replacing characters that the terminal can't safely
+/// display.
 package struct PlainText: Equatable, Sendable {
-  /// In columns.
+  /// The maximum line width, in columns.
   package let width: Int
+
   package let isASCII: Bool
 
-  /// The width at which sentences read well, also where there is more.
+  /// A readable line length, used even if the terminal is wider.
   package static let comfortableWidth = 72
 
   package init(width: Int = PlainText.comfortableWidth, isASCII: Bool = false) {
@@ -14,8 +16,8 @@ package struct PlainText: Equatable, Sendable {
     self.isASCII = isASCII
   }
 
-  /// The lines of some paragraphs, which may carry `**strong**` and `` `code` ``; an empty one is an empty
-  /// line.
+  /// Wraps paragraphs into lines. A paragraph may contain `**strong**` and `` `code` `` markup, and an empty
+  /// one becomes a blank line.
   package func lines(of paragraphs: [String]) -> [String] {
     paragraphs.flatMap { paragraph in
       let text = safe(paragraph).replacing("<kbd>", with: "[").replacing("</kbd>", with: "]")
@@ -25,7 +27,8 @@ package struct PlainText: Equatable, Sendable {
     }
   }
 
-  /// The text without anything that a terminal might obey.
+  /// Replaces control characters, which a terminal might interpret, with `?`. In ASCII mode, also substitutes
+  /// ASCII for all other characters.
   package func safe(_ text: String) -> String {
     var result = String.UnicodeScalarView()
     for scalar in text.unicodeScalars {

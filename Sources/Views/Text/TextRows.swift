@@ -1,14 +1,17 @@
 import TUI
 
-/// Rows of text set for one width: what a pane of text draws from an offset.
+/// Styled text that's been wrapped to a fixed width, ready to be drawn at any scroll offset.
 package struct TextRows {
   package struct Row: Equatable {
     package var spans: [Span]
-    /// How the row looks from its first column to its last; nil leaves it blank.
+
+    /// The background style for the full width of the row, or nil for none.
     package var fill: Style?
-    /// Where the terminal's cursor rests.
+
+    /// Whether the terminal's cursor goes on this row.
     package var isSelected = false
   }
+
   let width: Int
   private let theme: Theme
   package private(set) var rows: [Row] = []
@@ -18,58 +21,66 @@ package struct TextRows {
     self.theme = theme
   }
 
-  /// An empty row, unless there is nothing above it or it is empty already.
+  /// Appends a blank row, unless it would be the first row or follow another blank one.
   package mutating func gap() {
     if let last = rows.last, !last.spans.isEmpty { rows.append(Row(spans: [])) }
   }
-  /// Takes empty rows at the end away.
-  package mutating func trim() { while rows.last?.spans.isEmpty == true { rows.removeLast() } }
+
+  /// Removes trailing blank rows.
+  package mutating func trim() {
+    while rows.last?.spans.isEmpty == true { rows.removeLast() }
+  }
+
+  /// Appends a single row without wrapping it.
   package mutating func row(_ spans: [Span]) { rows.append(Row(spans: spans)) }
 
-  /// Sets text with its marks of emphasis. The `lead` stands before its first line, the others hang below.
+  /// Wraps and appends text that may contain emphasis markup. `prefix` goes before the first line, and later
+  /// lines get a hanging indent of the same width.
   package mutating func add(
     _ text: String, lead: [Span] = [], style: Style = .plain, fill: Style? = nil, isSelected: Bool = false
   ) {
     let indent = lead.reduce(0) { $0 + $1.text.columns }
     for (index, line) in TextFlow(text, width: max(1, width - indent)).lines.enumerated() {
-      let head = index == 0 ? lead : [Span(String(repeating: " ", count: indent), fill ?? .plain)]
-      let words = line.runs.map { Span($0.text, theme.style($0.emphasis, on: style)) }
+      let margin = index == 0 ? lead : [Span(String(repeating: " ", count: indent), fill ?? .plain)]
+      let body = line.runs.map { Span($0.text, theme.style($0.emphasis, on: style)) }
       rows.append(
-        Row(spans: indent > 0 ? head + words : words, fill: fill, isSelected: isSelected && index == 0))
+        Row(spans: indent > 0 ? margin + body : body, fill: fill, isSelected: isSelected && index == 0))
     }
   }
-  /// Sets text whose first columns, a label, have a style of their own.
+
+  /// Wraps and appends text whose first `labelWidth` characters are a label in a different style.
   package mutating func add(
     _ text: String, lead: [Span] = [], style: Style = .plain, label: Int, labelStyle: Style
   ) {
-    let first = rows.count
+    let firstRow = rows.count
     add(text, lead: lead, style: style)
-    guard rows.indices.contains(first) else { return }
+    guard rows.indices.contains(firstRow) else { return }
     let index = lead.count
-    guard rows[first].spans.indices.contains(index) else { return }
-    let words = rows[first].spans[index].text.unicodeScalars
+    guard rows[firstRow].spans.indices.contains(index) else { return }
+    let scalars = rows[firstRow].spans[index].text.unicodeScalars
     let parts = [
-      Span(String(String.UnicodeScalarView(words.prefix(label))), labelStyle),
-      Span(String(String.UnicodeScalarView(words.dropFirst(label))), rows[first].spans[index].style),
+      Span(String(String.UnicodeScalarView(scalars.prefix(label))), labelStyle),
+      Span(String(String.UnicodeScalarView(scalars.dropFirst(label))), rows[firstRow].spans[index].style),
     ]
-    rows[first].spans.replaceSubrange(index...index, with: parts)
+    rows[firstRow].spans.replaceSubrange(index...index, with: parts)
   }
 
-  /// Draws the rows from `offset` on, as many as there is room for.
+  /// Draws as many rows as fit, starting with the row at `offset`.
   package func draw(on canvas: inout Canvas, in rect: Rect, offset: Int = 0) {
     for (index, row) in rows.dropFirst(max(0, offset)).prefix(rect.height).enumerated() {
-      let place = Point(rect.x, rect.y + index)
+      let origin = Point(rect.x, rect.y + index)
       if let fill = row.fill {
-        canvas.fill(Rect(x: rect.x, y: place.y, width: rect.width, height: 1), with: Cell(" ", fill))
+        canvas.fill(Rect(x: rect.x, y: origin.y, width: rect.width, height: 1), with: Cell(" ", fill))
       }
-      canvas.write(row.spans, at: place, width: rect.width)
-      if row.isSelected { canvas.rest(at: place) }
+      canvas.write(row.spans, at: origin, width: rect.width)
+      if row.isSelected { canvas.rest(at: origin) }
     }
   }
 }
 
 extension Theme {
-  /// Words of an emphasis within text of a style: a selected row stays of one piece.
+  /// Returns the style for emphasized text within text of the style `base`. Code keeps the base style in a
+  /// selected row, so that the highlight is unbroken.
   func style(_ emphasis: TextFlow.Emphasis, on base: Style) -> Style {
     switch emphasis {
     case .none: base
@@ -78,7 +89,8 @@ extension Theme {
     case .key: style(.accent).adding(.bold).adding(.reverse)
     }
   }
-  /// The frame of a dialog, which lies over everything and has the focus.
+
+  /// Returns the border for a dialog, which always has focus.
   package func dialog(_ title: String, right: String = "", note: String = "", rightNote: String = "") -> Frame
   {
     Frame(
@@ -88,7 +100,7 @@ extension Theme {
 }
 
 extension Rect {
-  /// A rectangle of at most that size in the middle of this one.
+  /// Returns a rectangle of the given size, centered in this one and shrunk to fit.
   package func centred(_ size: Size) -> Rect {
     let width = min(size.width, self.width)
     let height = min(size.height, self.height)
@@ -97,19 +109,19 @@ extension Rect {
   }
 }
 
-/// The first of `texts` in which as many as possible fit side by side, cut from the end.
+/// Joins as many leading `texts` as fit in `width` columns, and drops the rest.
 package func joined(_ texts: [String], by separator: String = " · ", width: Int) -> String {
   var result = ""
   for text in texts {
-    let longer = result.isEmpty ? text : result + separator + text
-    if longer.columns > width { break }
-    result = longer
+    let candidate = result.isEmpty ? text : result + separator + text
+    if candidate.columns > width { break }
+    result = candidate
   }
   return result
 }
 
 extension Canvas {
-  /// Lets the terminal's cursor rest there, if that can be drawn on.
+  /// Moves the terminal's cursor to a point, unless the point is clipped or off the canvas.
   package mutating func rest(at point: Point) {
     if clip.contains(point), Rect(size).contains(point) { cursor = point }
   }

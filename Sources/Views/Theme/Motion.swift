@@ -1,23 +1,31 @@
-/// All that moves on the screen: where a message is drawn on its way, and what it draws behind it.
+/// How in-flight messages are animated. This is the only animation on the screen.
 package enum Motion: Hashable, Sendable {
-  /// Every frame shows it where it is.
+  /// Messages glide along their links.
   case smooth
-  /// It jumps: at its source, half way, at its target.
+  /// Messages jump from the sender to the midpoint and then to the receiver, for reduced motion.
   case stepped
 
-  /// How far along its way a message is drawn that has come so far, 0 to 1.
+  /// Returns where to draw a message, as a fraction of its path, given its progress from 0 to 1.
   package func share(at progress: Double) -> Double {
-    let share = min(0.98, max(0.02, progress))
+    // Stay just inside the ends of the path, so that the message is clear of both cards.
+    let start = 0.02
+    let end = 0.98
+    let fraction = min(end, max(start, progress))
     switch self {
-    case .smooth: return share
-    case .stepped: return share < 1 / 3 ? 0.02 : share < 2 / 3 ? 0.5 : 0.98
+    case .smooth: return fraction
+    case .stepped where fraction < 1 / 3: return start
+    case .stepped where fraction < 2 / 3: return 0.5
+    case .stepped: return end
     }
   }
-  /// The same where a wall stops it at `stop`, and whether it stands there.
-  func share(at progress: Double, before stop: Double) -> (share: Double, isStopped: Bool) {
+
+  /// Returns where to draw a message that a wall blocks at the fraction `stop`, and whether it has hit the
+  /// wall.
+  func share(at progress: Double, before stop: Double) -> (fraction: Double, isStopped: Bool) {
     guard progress < stop else { return (stop, progress > stop) }
     return (self == .smooth ? progress : min(stop, share(at: progress)), false)
   }
-  /// Whether the two cells of the line behind a message take its colour.
+
+  /// Whether a message leaves a two-cell trail in its color.
   var hasTail: Bool { self == .smooth }
 }

@@ -1,27 +1,29 @@
 import TUI
 
-/// What a cell means; the theme says how that looks.
+/// The semantic role of a piece of the screen. The palette maps each role to a style.
 package enum Role: CaseIterable, Sendable {
-  /// Body text, always in the terminal's own foreground.
+  /// Body text, always in the terminal's default foreground color.
   case text
-  /// Names of fields, times, hints: readable, but behind the body.
+  /// Secondary text, such as field names, times and hints.
   case muted
-  /// Headings, the present instant, the playhead.
+  /// Headings, the current time and the playhead.
   case accent
   case frame, focusedFrame
-  /// Idle links, and the part of a link that carries something.
+  /// An idle link, and a link that's carrying a message.
   case wire, activeWire
   case good, waiting, bad
   /// What the next command would act on.
   case selection
 }
 
-/// Roles and identities as styles: a column for each kind of terminal, none computed from another.
+/// Maps roles to styles, with a hand-picked set of colors for each kind of terminal.
 package struct Palette: Equatable, Sendable {
-  /// With eight colours, too, what can be read depends on the background.
+  /// The color depth and background that a palette is designed for. Even eight-color terminals need a
+  /// separate variant for light backgrounds.
   package enum Column: CaseIterable, Sendable { case dark, light, eight, eightLight, mono }
+
   package let column: Column
-  package init(_ column: Column) { self.column = column }
+  package init(_ variant: Column) { self.column = variant }
 
   package func style(_ role: Role) -> Style {
     switch column {
@@ -32,25 +34,27 @@ package struct Palette: Equatable, Sendable {
     case .mono: Self.mono(role)
     }
   }
-  /// The colour of an epoch, a term or a node: a second way to see it, beside its number or name.
+
+  /// Returns the color that identifies an epoch or a node. Colors repeat, so they only supplement its number
+  /// or name.
   package func identity(_ index: Int) -> Style {
-    let colours: [Int16] =
+    let colors: [Int16] =
       switch column {
-      // The last of them is nearest to the accent: few runs come that far.
+      // The color closest to the accent comes last, because few runs get that far.
       case .dark: [84, 87, 105, 36, 202, 226]
-      // Nothing red, which is `bad`.
+      // No reds, because red means `bad`.
       case .light: [29, 21, 54, 22, 60, 63]
-      // Red is `bad`, and yellow the accent.
+      // Red means `bad`, and yellow is the accent.
       case .eight: [2, 6, 5, 4]
-      // Magenta is `waiting` there: yellow cannot be read.
+      // Magenta means `waiting` here, because yellow is unreadable on a light background.
       case .eightLight: [4, 6, 2]
       case .mono: [-1]
       }
-    let count = colours.count
-    return Style(foreground: colours[((index % count) + count) % count])
+    let count = colors.count
+    return Style(foreground: colors[((index % count) + count) % count])
   }
 
-  /// Of all that lies behind a dialog.
+  /// The style of everything behind a dialog.
   package var behind: Style {
     switch column {
     case .dark: Style(foreground: 239)
@@ -74,6 +78,7 @@ package struct Palette: Equatable, Sendable {
     case .selection: Style(attributes: [.reverse, .bold])
     }
   }
+
   private static func light(_ role: Role) -> Style {
     switch role {
     case .text: .plain
@@ -89,6 +94,7 @@ package struct Palette: Equatable, Sendable {
     case .selection: Style(attributes: [.reverse, .bold])
     }
   }
+
   private static func eight(_ role: Role) -> Style {
     switch role {
     case .text, .activeWire: .plain
@@ -101,6 +107,7 @@ package struct Palette: Equatable, Sendable {
     case .selection: Style(attributes: [.reverse, .bold])
     }
   }
+
   private static func eightLight(_ role: Role) -> Style {
     switch role {
     case .accent: Style(attributes: .bold)
@@ -109,6 +116,7 @@ package struct Palette: Equatable, Sendable {
     default: eight(role)
     }
   }
+
   private static func mono(_ role: Role) -> Style {
     switch role {
     case .text, .good, .waiting, .activeWire: .plain
@@ -120,6 +128,7 @@ package struct Palette: Equatable, Sendable {
 }
 
 extension Style {
+  /// Returns this style with additional attributes.
   package func adding(_ attributes: Attributes) -> Style {
     Style(foreground: foreground, background: background, attributes: self.attributes.union(attributes))
   }

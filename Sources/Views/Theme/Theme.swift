@@ -1,31 +1,34 @@
 import TUI
 
-/// How everything on the screen looks: colours by role, and the glyphs that the terminal can show.
+/// The look of the screen: its colors, the glyphs that the terminal can display, and the animation style.
 package struct Theme: Equatable, Sendable {
   package let palette: Palette
   package let glyphs: GlyphLevel
   package let motion: Motion
+
   package init(
-    _ column: Palette.Column = .dark, glyphs: GlyphLevel = .braille, motion: Motion = .smooth
+    _ variant: Palette.Column = .dark, glyphs: GlyphLevel = .braille, motion: Motion = .smooth
   ) {
-    palette = Palette(column)
+    palette = Palette(variant)
     self.glyphs = glyphs
     self.motion = motion
   }
-  /// What the terminal can do, and whether its background is light.
+
+  /// Creates the theme that best suits a terminal's capabilities and background.
   package init(_ capabilities: Capabilities, isLight: Bool) {
-    let column: Palette.Column =
+    let variant: Palette.Column =
       switch capabilities.colours {
       case .none: .mono
       case .eight: isLight ? .eightLight : .eight
       case .palette256: isLight ? .light : .dark
       }
-    self.init(column, glyphs: capabilities.glyphs)
+    self.init(variant, glyphs: capabilities.glyphs)
   }
+
   package func style(_ role: Role) -> Style { palette.style(role) }
   package func glyph(_ glyph: Glyph) -> Unicode.Scalar { glyph.at(glyphs) }
 
-  /// The frame of a panel.
+  /// Returns the border for a panel.
   package func frame(_ title: String, right: String = "", note: String = "", isFocused: Bool = false) -> Frame
   {
     let style = style(isFocused ? .focusedFrame : .frame)
@@ -34,7 +37,9 @@ package struct Theme: Equatable, Sendable {
       titleStyle: isFocused ? style : self.style(.muted), noteStyle: self.style(.muted))
   }
 
-  /// Replaces what the terminal cannot show: panes are drawn with all glyphs, and this comes last.
+  /// Replaces non-ASCII characters in `rect` if the terminal can't display them.
+  ///
+  /// Panes draw with the full set of glyphs and call this as their last step.
   package func settle(_ canvas: inout Canvas, in rect: Rect) {
     guard glyphs == .ascii else { return }
     for y in rect.y..<rect.maxY {
@@ -44,6 +49,8 @@ package struct Theme: Equatable, Sendable {
       }
     }
   }
+
+  /// Returns an ASCII stand-in for a non-ASCII character, or `?` if there is none.
   package static func ascii(_ scalar: Unicode.Scalar) -> Unicode.Scalar { table[scalar] ?? "?" }
 
   private static let table: [Unicode.Scalar: Unicode.Scalar] = {
@@ -54,17 +61,19 @@ package struct Theme: Equatable, Sendable {
       ("^", "▲↑"), ("v", "▼↓"), ("o", "○"), ("*", "●"), ("@", "◆"), ("%", "▪"), ("'", "′’‘‚"),
       ("\"", "“”„«»"),
       ("!", "≠"),
-      // Letters of other languages lose their marks.
+      // Accented letters lose their diacritics.
       ("a", "àáâãäå"), ("c", "ç"), ("e", "èéêë"), ("i", "ìíîï"), ("n", "ñ"), ("o", "òóôõöø"), ("s", "ß"),
       ("u", "ùúûü"), ("A", "ÀÁÂÃÄÅ"), ("C", "Ç"), ("E", "ÈÉÊË"), ("N", "Ñ"), ("O", "ÒÓÔÕÖØ"), ("U", "ÙÚÛÜ"),
     ]
     var table: [Unicode.Scalar: Unicode.Scalar] = [:]
-    for (plain, rich) in groups { for scalar in rich.unicodeScalars { table[scalar] = plain } }
+    for (fallback, characters) in groups {
+      for scalar in characters.unicodeScalars { table[scalar] = fallback }
+    }
     return table
   }()
 }
 
-/// What is drawn on a part of the screen: a value made afresh for each frame from what it shows.
+/// A drawable part of the screen. Unlike a `Panel`, a pane is a plain value that's rebuilt for every frame.
 package protocol Pane {
   func draw(on canvas: inout Canvas, in rect: Rect)
 }
@@ -73,6 +82,7 @@ package protocol Pane {
 package struct Span: Equatable {
   package var text: String
   var style: Style
+
   package init(_ text: String, _ style: Style = .plain) {
     self.text = text
     self.style = style
@@ -80,14 +90,17 @@ package struct Span: Equatable {
 }
 
 extension Canvas {
-  /// Gives all cells of a rectangle one style.
+  /// Applies one style to every cell in a rectangle.
   package mutating func dim(in rect: Rect, _ style: Style) {
     for y in rect.y..<rect.maxY {
       for x in rect.x..<rect.maxX { self[Point(x, y)].style = style }
     }
   }
-  /// Writes spans to the right from `point`, in at most `width` columns; returns the column after the last.
+
+  /// Writes spans starting at `point`, truncated to `width` columns. Returns the column after the last one
+  /// written.
   @discardableResult
+
   package mutating func write(_ spans: [Span], at point: Point, width: Int) -> Int {
     var x = point.x
     for span in spans where x < point.x + width {
@@ -97,16 +110,16 @@ extension Canvas {
   }
 }
 
-/// A bar of `width` cells that is full at 1.
-package func bar(_ share: Double, width: Int) -> String {
-  let full = min(width, max(0, Int((share * Double(width)).rounded(.up))))
-  // Put together from their bytes: bars are drawn on every card, and scalars take several times as long.
+/// Returns a progress bar that's `width` cells wide and filled to `fraction`, from 0 to 1.
+package func bar(_ fraction: Double, width: Int) -> String {
+  let filledCount = min(width, max(0, Int((fraction * Double(width)).rounded(.up))))
+  // Build the UTF-8 directly. Every card draws a bar, and appending scalars is several times slower.
   var bytes: [UInt8] = []
   bytes.reserveCapacity(3 * max(0, width))
   for cell in 0..<max(0, width) {
     bytes.append(0xE2)
     bytes.append(0x96)
-    bytes.append(cell < full ? 0x88 : 0x91)  // █ and ░
+    bytes.append(cell < filledCount ? 0x88 : 0x91)  // █ and ░
   }
   return String(decoding: bytes, as: UTF8.self)
 }

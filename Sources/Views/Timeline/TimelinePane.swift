@@ -3,20 +3,24 @@ import Sessions
 import TUI
 import Wording
 
-/// The tape: the whole run in two rows, the epochs or what was not as usual above, what was done below. Where
-/// there are more rows both have one, and other branches have theirs.
+/// The timeline of a whole run.
+///
+/// The top row shows epochs as colored bands, or fault intervals if the system has no epochs. The row below
+/// it has markers for commands and client requests. Given more height, epochs and faults each get a row, and
+/// so does each other branch.
 package struct TimelinePane: Pane {
-  /// What a mark on the tape stands for; the later ones win where two share a column.
+  /// What a marker stands for. When two markers share a column, the later case wins.
   package enum Sign: Comparable, Sendable {
-    /// By the first letter of what a client asked for.
+    /// A client request, shown as its first letter.
     case operation(Unicode.Scalar)
-    /// By the letter of its key, or a dot.
+    /// Any other command, shown as its key or a symbol.
     case act(Unicode.Scalar)
-    /// Links carry again; a node runs again.
+    /// Links were restored, or a node restarted or resumed.
     case repair, restart
     case election, freeze, cut, crash, violation
-    /// Here two runs part.
+    /// The point where two compared runs diverge.
     case parting
+
     var scalar: Unicode.Scalar {
       switch self {
       case .operation(let letter), .act(let letter): letter
@@ -30,6 +34,7 @@ package struct TimelinePane: Pane {
       case .parting: "≠"
       }
     }
+
     func style(_ theme: Theme) -> Style {
       switch self {
       case .operation: .plain
@@ -40,12 +45,15 @@ package struct TimelinePane: Pane {
       case .cut, .crash, .violation: theme.style(.bad).adding(.bold)
       }
     }
+
     var isOperation: Bool { if case .operation = self { true } else { false } }
-    /// What the signs mean that are no letters of something.
+
+    /// A short legend for the most common fault markers.
     static let legend = "× crash · f freeze · + back up · ╳ cut · = healed"
   }
-  /// Every sign with what it says, as `netsplit help keys` tells them.
-  package static let signTable: [(sign: String, sentence: String)] = [
+
+  /// Every marker symbol and its meaning, for `netsplit help keys`.
+  package static let signTable: [(symbol: String, meaning: String)] = [
     ("w r", "a client request, by its first letter (write, read)"),
     (signText(.crash), "a node crashed"), (signText(.freeze), "a node was frozen"),
     (signText(.restart), "a node restarted or resumed"), (signText(.cut), "links were cut"),
@@ -55,34 +63,41 @@ package struct TimelinePane: Pane {
     ("┬", "this branch forked from its parent here"),
     ("d u o a J", "the action for that key happened here"),
     ("~ ▒ ·", "a node or link was slowed; a link was clogged; any other action"),
-  ]
-  private static func signText(_ sign: Sign) -> String { String(Character(sign.scalar)) }
 
+  ]
+  private static func signText(_ kind: Sign) -> String { String(Character(kind.scalar)) }
+
+  /// An event to mark on the timeline.
   package struct Mark: Equatable, Sendable {
     package var time: Instant
     package var sign: Sign
-    package init(_ time: Instant, _ sign: Sign) {
+
+    package init(_ time: Instant, _ kind: Sign) {
       self.time = time
-      self.sign = sign
+      self.sign = kind
     }
   }
-  /// From its start to that of the next: an epoch, in the colour that its nodes have.
+
+  /// An epoch, drawn as a band in the same color as its nodes. It lasts until the next band starts.
   package struct Band: Equatable, Sendable {
     package var start: Instant
     package var label: String
     package var identity: Int
+
     package init(_ start: Instant, _ label: String, identity: Int) {
       self.start = start
       self.label = label
       self.identity = identity
     }
   }
-  /// For how long something was not as usual; nil: it lasts.
+
+  /// The interval during which a fault was active. `end` is nil if it still is.
   package struct Spell: Equatable, Sendable {
     package var kind: FaultInterval.Kind
     package var start: Instant
     package var end: Instant?
     package var label: String
+
     package init(_ kind: FaultInterval.Kind, _ start: Instant, _ end: Instant?, _ label: String) {
       self.kind = kind
       self.start = start
@@ -90,33 +105,44 @@ package struct TimelinePane: Pane {
       self.label = label
     }
   }
-  /// A branch that is not this one: from where it parts to where it was left.
+
+  /// Another branch of the run, from the time it forks off to its latest moment.
   package struct Sibling: Equatable, Sendable {
     package var name: String
     package var start: Instant
     package var end: Instant
+
     package init(_ name: String, _ start: Instant, _ end: Instant) {
       self.name = name
       self.start = start
       self.end = end
     }
   }
+
   package var bands: [Band]
   package var marks: [Mark]
   package var spells: [Spell] = []
   package var siblings: [Sibling] = []
   package var now: Instant
-  /// How far the run has been played.
+
+  /// The latest moment that the run has reached.
   package var edge: Instant
-  /// The instant that the tape reaches at least, so that two of them have one scale.
+
+  /// The timeline extends at least this far, so that two timelines can share a scale.
   package var least = Instant.zero
+
   package var branch: String
-  /// A name before the tape in so many columns, in place of the words behind it: where there are several.
+
+  /// A name to show on the left, and the columns reserved for it, when several timelines are stacked. It
+  /// replaces the border and the branch details.
   package var heading: (name: String, columns: Int)?
-  /// Whether something else stands where the frame would end.
+
+  /// Whether the status bar covers the bottom border, which then lies just outside the pane's rectangle.
   package var isOpen = false
-  /// Where this branch left its parent, and how many other branches there are.
+
+  /// When this branch forked from its parent, or nil if it has no parent.
   package var fork: Instant?
+
   package var others: Int
   package var theme: Theme
   package var isFocused: Bool
@@ -140,14 +166,14 @@ package struct TimelinePane: Pane {
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
     canvas.clipped(to: rect) { canvas in
-      let where_ = isLive ? "live" : "latest \(seconds(edge - .zero))"
-      let tape = tape(in: rect)
+      let positionText = isLive ? "live" : "latest \(seconds(edge - .zero))"
+      let track = tape(in: rect)
       if let heading {
         let style = isFocused ? theme.style(.accent).adding(.bold) : Style(attributes: .bold)
         canvas.write(heading.name.fitted(to: heading.columns), at: Point(rect.x + 1, rect.y), style: style)
       } else if isFramed(rect) {
         theme.frame(
-          "Timeline", right: "\(branch)\(family) · \(where_)", note: isFocused ? Sign.legend : "",
+          "Timeline", right: "\(branch)\(family) · \(positionText)", note: isFocused ? Sign.legend : "",
           isFocused: isFocused
         ).draw(on: &canvas, in: whole(rect), glyphs: theme.glyphs)
       } else {
@@ -155,36 +181,47 @@ package struct TimelinePane: Pane {
         let column = right.x + 1
         if !right.isEmpty {
           canvas.write(shortBranch.fitted(to: 15), at: Point(column, rect.y), style: theme.style(.muted))
-          canvas.write(where_.fitted(to: 15), at: Point(column, rect.y + 1), style: theme.style(.muted))
+          canvas.write(positionText.fitted(to: 15), at: Point(column, rect.y + 1), style: theme.style(.muted))
         }
       }
-      canvas.clipped(to: tape) { canvas in
-        let rows = rows(tape.height)
-        drawLine(rows.line, on: &canvas, in: tape)
-        if rows.hasBands { drawBands(on: &canvas, in: tape) }
-        if let row = rows.spells { drawSpells(row, on: &canvas, in: tape) }
-        drawPlayhead(rows.line, on: &canvas, in: tape)
-        drawMarks(rows.marks, on: &canvas, in: tape)
-        drawSiblings(from: rows.marks + 1, on: &canvas, in: tape)
+      canvas.clipped(to: track) { canvas in
+        let rows = rows(track.height)
+        drawLine(rows.line, on: &canvas, in: track)
+        if rows.hasBands { drawBands(on: &canvas, in: track) }
+        if let row = rows.faults { drawSpells(row, on: &canvas, in: track) }
+        drawPlayhead(rows.line, on: &canvas, in: track)
+        drawMarks(rows.markers, on: &canvas, in: track)
+        drawSiblings(from: rows.markers + 1, on: &canvas, in: track)
       }
       theme.settle(&canvas, in: rect)
     }
   }
 
   private var shortBranch: String { others == 0 ? branch : "\(branch) +\(others)" }
-  /// Where it began and what else there is, in words.
+
+  /// The text after the branch name, such as ` from 2.0s, 1 other`.
   private var family: String {
     let start = fork.map { " from \(seconds($0 - .zero))" } ?? ""
-    return start + (others == 0 ? "" : others == 1 ? ", 1 other" : ", \(others) others")
+    switch others {
+    case 0: return start
+    case 1: return start + ", 1 other"
+    default: return start + ", \(others) others"
+    }
   }
+
   private func isFramed(_ rect: Rect) -> Bool { whole(rect).height >= 4 }
-  /// The rect with the row in which its frame would end.
+
+  /// Returns the rectangle for the border, including a bottom edge that the status bar covers.
   private func whole(_ rect: Rect) -> Rect {
     Rect(x: rect.x, y: rect.y, width: rect.width, height: rect.height + (isOpen ? 1 : 0))
   }
-  /// The cells that the tape itself has: all but frame and margins, or but the words beside it.
+
+  /// Returns the area for the track itself, without the border, margins and text around it.
   private func tape(in rect: Rect) -> Rect {
-    if let heading { return rect.split(left: min(heading.columns + 3, rect.width / 2)).1.split(right: 1).0 }
+    if let heading {
+      let (_, afterHeading) = rect.split(left: min(heading.columns + 3, rect.width / 2))
+      return afterHeading.split(right: 1).0
+    }
     if isFramed(rect) {
       let inside = whole(rect).inset(by: 1)
       return Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
@@ -193,30 +230,33 @@ package struct TimelinePane: Pane {
     return Rect(x: left.x + 1, y: left.y, width: left.width - 2, height: left.height)
   }
 
-  /// The time that a column stands for; outside of the tape that of its nearest end.
+  /// Returns the time at a screen column, clamped to the ends of the track.
   package func time(at column: Int, in rect: Rect) -> Instant {
-    let tape = tape(in: rect)
-    let place = min(max(0, column - tape.x), max(0, tape.width - 1))
-    return Instant(microseconds: end * Int64(place) / Int64(max(1, tape.width - 1)))
+    let track = tape(in: rect)
+    let offset = min(max(0, column - track.x), max(0, track.width - 1))
+    return Instant(microseconds: end * Int64(offset) / Int64(max(1, track.width - 1)))
   }
 
   private var isLive: Bool { now >= edge }
-  /// The end of the tape: what has happened fills it, from some milliseconds on.
+
+  /// The time at the right end of the track. The run so far fills the track, which spans at least 10 ms, or 1
+  /// s before the run starts.
   private var end: Int64 {
     let reached = max(edge, now, least).microseconds
     return reached == 0 ? 1_000_000 : max(10_000, reached)
   }
+
   private func column(_ time: Instant, _ rect: Rect) -> Int {
     let last = max(0, rect.width - 1)
     return rect.x + Int(min(end, max(0, time.microseconds)) * Int64(last) / end)
   }
 
-  /// The rows of a tape: what was not as usual has the row of the epochs where there are none, and its own
-  /// where there is room.
-  private func rows(_ height: Int) -> (line: Int, hasBands: Bool, spells: Int?, marks: Int) {
-    let hasBands = !bands.isEmpty
-    let own = hasBands && height >= 3 ? 1 : 0
-    return (0, hasBands, hasBands && own == 0 ? nil : own, 1 + own)
+  /// Assigns the rows of the track. Faults take the top row if there are no epochs. Otherwise they get their
+  /// own row if there's space, and are left out if not.
+  private func rows(_ height: Int) -> (line: Int, hasBands: Bool, faults: Int?, markers: Int) {
+    if bands.isEmpty { return (line: 0, hasBands: false, faults: 0, markers: 1) }
+    if height < 3 { return (line: 0, hasBands: true, faults: nil, markers: 1) }
+    return (line: 0, hasBands: true, faults: 1, markers: 2)
   }
 
   private func drawLine(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
@@ -226,74 +266,78 @@ package struct TimelinePane: Pane {
       canvas[Point(x, rect.y + row)] = Cell(x <= playhead ? "─" : "░", theme.style(.wire))
     }
   }
+
   private func drawBands(on canvas: inout Canvas, in rect: Rect) {
     let playhead = column(now, rect)
     let limit = column(max(edge, now), rect)
     for (index, band) in bands.enumerated() {
       let start = column(band.start, rect)
-      let next = index + 1 < bands.count ? column(bands[index + 1].start, rect) : limit + 1
-      guard start < next else { continue }
-      let colour = theme.palette.identity(band.identity)
-      for x in start..<next {
-        let sign: Unicode.Scalar = x > playhead ? "░" : index % 2 == 0 ? "█" : "▓"
-        canvas[Point(x, rect.y)] = Cell(sign, x > playhead ? theme.style(.muted) : colour)
+      let nextStart = index + 1 < bands.count ? column(bands[index + 1].start, rect) : limit + 1
+      guard start < nextStart else { continue }
+      let color = theme.palette.identity(band.identity)
+      let block = Cell(index % 2 == 0 ? "█" : "▓", color)
+      for x in start..<nextStart {
+        canvas[Point(x, rect.y)] = x > playhead ? Cell("░", theme.style(.muted)) : block
       }
       write(
-        band.label, from: start, to: next, row: rect.y, colour.adding(.bold), on: &canvas, in: rect)
+        band.label, from: start, to: nextStart, row: rect.y, color.adding(.bold), on: &canvas, in: rect)
     }
   }
-  /// A label at the start of its band; the playhead and the sign of the fork are drawn over it, so that it
-  /// stands behind them.
+
+  /// Draws a label at the start of a band if it fits. Where possible, the label shifts right to avoid the
+  /// playhead and the fork symbol, which are drawn on top.
   private func write(
-    _ label: String, from start: Int, to next: Int, row: Int, _ style: Style, on canvas: inout Canvas,
+    _ label: String, from start: Int, to nextStart: Int, row: Int, _ style: Style, on canvas: inout Canvas,
     in rect: Rect
   ) {
     let label = " \(label) "
     let playhead = column(now, rect)
-    guard label.columns + 1 <= next - start else { return }
+    guard label.columns + 1 <= nextStart - start else { return }
     let isCovered = (start..<start + label.columns).contains(playhead)
-    var place = start
-    for sign in [playhead, fork.map { column($0, rect) } ?? playhead].sorted()
-    where (place..<place + label.columns).contains(sign) && sign + label.columns < next {
-      place = sign + 1
+    var x = start
+    for obstacle in [playhead, fork.map { column($0, rect) } ?? playhead].sorted()
+    where (x..<x + label.columns).contains(obstacle) && obstacle + label.columns < nextStart {
+      x = obstacle + 1
     }
-    let isAhead = place > playhead && !isCovered
-    canvas.write(label, at: Point(place, row), style: isAhead ? theme.style(.muted) : style)
+    let isInFuture = x > playhead && !isCovered
+    canvas.write(label, at: Point(x, row), style: isInFuture ? theme.style(.muted) : style)
   }
 
-  /// Nodes that were down, frozen or slow, and links that were cut: what matters more lies above the rest.
+  /// Draws the intervals in which nodes were down, frozen or slow, or links were cut. Where they overlap, the
+  /// most severe one wins.
   private func drawSpells(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
     let playhead = column(now, rect)
     let y = rect.y + row
     let limit = column(max(edge, now), rect)
-    let ranked = spells.sorted { ($0.kind, $0.start) < ($1.kind, $1.start) }
-    var owner: [Int: Int] = [:]
-    for (index, spell) in ranked.enumerated() {
-      let last = min(limit, spell.end.map { max(column(spell.start, rect), column($0, rect) - 1) } ?? limit)
-      for x in column(spell.start, rect)...max(column(spell.start, rect), last) { owner[x] = index }
+    let faultsBySeverity = spells.sorted { ($0.kind, $0.start) < ($1.kind, $1.start) }
+    var faultIndexByColumn: [Int: Int] = [:]
+    for (index, fault) in faultsBySeverity.enumerated() {
+      let first = column(fault.start, rect)
+      let last = min(limit, fault.end.map { max(first, column($0, rect) - 1) } ?? limit)
+      for x in first...max(first, last) { faultIndexByColumn[x] = index }
     }
     for x in rect.x...max(rect.x, limit) {
-      guard let spell = owner[x].map({ ranked[$0] }) else { continue }
-      let style = theme.style(spell.kind == .down || spell.kind == .cut ? .bad : .waiting)
-      let sign: Unicode.Scalar = x > playhead ? "░" : spell.kind == .down ? "█" : "▓"
-      canvas[Point(x, y)] = Cell(sign, x > playhead ? theme.style(.muted) : style)
+      guard let fault = faultIndexByColumn[x].map({ faultsBySeverity[$0] }) else { continue }
+      let style = theme.style(fault.kind == .down || fault.kind == .cut ? .bad : .waiting)
+      let block = Cell(fault.kind == .down ? "█" : "▓", style)
+      canvas[Point(x, y)] = x > playhead ? Cell("░", theme.style(.muted)) : block
     }
     var start = rect.x
     while start <= limit {
       var next = start + 1
-      while next <= limit, owner[next] == owner[start] { next += 1 }
-      if let spell = owner[start].map({ ranked[$0] }) {
-        let style = theme.style(spell.kind == .down || spell.kind == .cut ? .bad : .waiting).adding(.bold)
-        write(spell.label, from: start, to: next, row: y, style, on: &canvas, in: rect)
+      while next <= limit, faultIndexByColumn[next] == faultIndexByColumn[start] { next += 1 }
+      if let fault = faultIndexByColumn[start].map({ faultsBySeverity[$0] }) {
+        let style = theme.style(fault.kind == .down || fault.kind == .cut ? .bad : .waiting).adding(.bold)
+        write(fault.label, from: start, to: next, row: y, style, on: &canvas, in: rect)
       }
       start = next
     }
   }
 
-  /// The playhead, and where this branch left the one before it.
+  /// Draws the playhead and the point where this branch forked.
   private func drawPlayhead(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
     if let fork {
-      // What is before it is shared with the branch that was left here.
+      // Everything before this point is shared with the parent branch.
       canvas[Point(column(fork, rect), rect.y + row)] = Cell("┬", theme.style(.waiting).adding(.bold))
     }
     canvas[Point(column(now, rect), rect.y + row)] = Cell("│", theme.style(.accent).adding(.bold))
@@ -301,17 +345,18 @@ package struct TimelinePane: Pane {
 
   private func drawMarks(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
     let row = rect.y + row
-    var best: [Int: Sign] = [:]
-    for mark in marks {
-      let x = column(mark.time, rect)
-      best[x] = max(best[x] ?? mark.sign, mark.sign)
+    var kindByColumn: [Int: Sign] = [:]
+    for marker in marks {
+      let x = column(marker.time, rect)
+      kindByColumn[x] = max(kindByColumn[x] ?? marker.sign, marker.sign)
     }
     let playhead = column(now, rect)
-    drawSeconds(row, on: &canvas, in: rect, taken: Set(best.keys).union([playhead]))
-    for (x, sign) in best { canvas[Point(x, row)] = Cell(sign.scalar, sign.style(theme)) }
+    drawSeconds(row, on: &canvas, in: rect, taken: Set(kindByColumn.keys).union([playhead]))
+    for (x, kind) in kindByColumn { canvas[Point(x, row)] = Cell(kind.scalar, kind.style(theme)) }
     canvas[Point(playhead, row)] = Cell("▲", theme.style(.accent).adding(.bold))
   }
-  /// The other branches, a row each while there is room.
+
+  /// Draws the other branches, one per row, for as many as fit.
   private func drawSiblings(from row: Int, on canvas: inout Canvas, in rect: Rect) {
     for (index, sibling) in siblings.enumerated() where rect.y + row + index < rect.maxY {
       let y = rect.y + row + index
@@ -321,18 +366,25 @@ package struct TimelinePane: Pane {
       for x in start...max(start, end) { canvas[Point(x, y)] = Cell("─", style) }
       canvas[Point(start, y)] = Cell("└", style)
       let name = " \(sibling.name) "
-      let isInside = end - start >= name.columns + 2
-      let place = isInside ? start + 2 : max(end, start) + 1
-      let left = place + name.columns <= rect.maxX ? place : max(rect.x, start - name.columns)
-      canvas.write(name, at: Point(left, y), style: style)
+      let fitsOnLine = end - start >= name.columns + 2
+      let preferredX = fitsOnLine ? start + 2 : max(end, start) + 1
+      let x = preferredX + name.columns <= rect.maxX ? preferredX : max(rect.x, start - name.columns)
+      canvas.write(name, at: Point(x, y), style: style)
     }
   }
-  /// Times at round distances, where no mark stands.
+
+  /// Draws time labels at round intervals, skipping any that would touch a marker.
   private func drawSeconds(_ row: Int, on canvas: inout Canvas, in rect: Rect, taken: Set<Int>) {
-    let short: [Int64] = [1, 2, 5, 10, 20, 50, 100, 200, 500]
-    let long: [Int64] = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map { $0 * 1_000 }
-    // Parts of a second while there are few whole ones.
-    let steps = (end < 1_000_000 ? short : end < 3_000_000 ? short.suffix(3) : []) + long
+    // Candidate steps, in milliseconds.
+    let subsecondSteps: [Int64] = [1, 2, 5, 10, 20, 50, 100, 200, 500]
+    let wholeSecondSteps: [Int64] = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map { $0 * 1_000 }
+    // Use steps of less than a second only for short runs.
+    var steps = wholeSecondSteps
+    if end < 1_000_000 {
+      steps = subsecondSteps + wholeSecondSteps
+    } else if end < 3_000_000 {
+      steps = subsecondSteps.suffix(3) + wholeSecondSteps
+    }
     let step = steps.map { $0 * 1_000 }.first { step in
       rect.width * Int(step) / Int(end) >= (step < 1_000_000 ? 12 : 8)
     }
@@ -343,7 +395,8 @@ package struct TimelinePane: Pane {
       canvas.write(label, at: Point(x, row), style: theme.style(.muted))
     }
   }
-  /// `20ms`, `0.4s`, `3s`, `2m`: no finer than the step needs.
+
+  /// Formats a time in microseconds with no more precision than the step needs: `20ms`, `0.4s`, `3s` or `2m`.
   private static func label(_ time: Int64, step: Int64) -> String {
     if time == 0 { return "0s" }
     if step >= 1_000_000 {

@@ -45,9 +45,10 @@ struct TimelinePanel: Panel {
     }
   }
 
+  /// Returns how the timeline draws one of the session's markers.
   static func sign(of kind: Marks.Kind) -> TimelinePane.Sign {
     switch kind {
-    case .operation(let word): .operation(word.unicodeScalars.first ?? "·")
+    case .operation(let request): .operation(request.unicodeScalars.first ?? "·")
     case .epoch: .election
     case .violation: .violation
     case .command("crash"): .crash
@@ -68,15 +69,15 @@ struct TimelinePanel: Panel {
 }
 
 extension TimelinePane {
-  /// Creates the full timeline of a run. It extends to the end of the lesson's run if that's still to come.
+  /// Creates the full timeline of a run. While a lesson's run is in progress, it extends to that run's end.
   package init(_ session: Session, lesson: LessonRun?, theme: Theme) {
     let world = session.world
-    let letter = world.schema.description.epoch?.prefix(1).uppercased() ?? ""
-    let edge = lesson?.stage == .open ? max(session.end, lesson?.runEnd ?? session.end) : session.end
+    let epochLetter = world.schema.description.epoch?.prefix(1).uppercased() ?? ""
+    let latest = lesson?.stage == .open ? max(session.end, lesson?.runEnd ?? session.end) : session.end
     self.init(
-      bands: session.marks.bands.map { Band($0.instant, "\(letter)\($0.epoch)", identity: $0.epoch) },
+      bands: session.marks.bands.map { Band($0.instant, "\(epochLetter)\($0.epoch)", identity: $0.epoch) },
       marks: session.marks.marks.map { Mark($0.instant, TimelinePanel.sign(of: $0.kind)) },
-      now: session.now, edge: edge, branch: session.branchName, fork: session.branches.fork?.instant,
+      now: session.now, edge: latest, branch: session.branchName, fork: session.branches.fork?.instant,
       others: session.branches.count - 1, theme: theme)
     spells = session.marks.faultIntervals.map { fault in
       let name = fault.node.map { world.roster.name($0) + " " } ?? ""

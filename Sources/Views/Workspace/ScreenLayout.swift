@@ -1,27 +1,34 @@
 import TUI
 
-/// Where each panel is, from the size of the screen and what is open: a table, so that nothing ever jumps.
+/// The position of every visible panel and bar.
+///
+/// There's one fixed arrangement for each class of screen size, so panels don't jump around during a run.
 package struct ScreenLayout: Equatable, Sendable {
   package let size: Size
-  /// Panels that are not listed are not shown; rects do not overlap.
+
+  /// The visible panels and bars. Their rectangles never overlap.
   package private(set) var panels: [PanelID: Rect] = [:]
-  /// What stands there instead of everything when the screen is too small.
+
+  /// The message to show instead of any panels if the screen is too small.
   package private(set) var complaint: String?
 
+  /// Lays out a screen.
+  ///
   /// - Parameters:
-  ///   - open: what there is to show; the four bars and the diagram always are.
-  ///   - focus: what is shown where there is room for one panel only.
-  ///   - zoomed: whether the focused panel takes all the room.
-  ///   - lessonRows: how many rows the lesson needs in so many columns, with its frame.
-  ///   - lessonMayWiden: whether it may take the room of what is beside it where it needs that.
-  ///   - lessonMayFill: whether it may take the room of what is above it while it has the keys.
-  ///   - stage: what has the diagram's place besides space-time, which `open` tells: the charts, the runs.
-  ///   - named: what the lesson wants to be seen beside it, the most important first.
-  ///   - preferredSizes: the room that panels would like beside the cluster.
-  ///   - statusRows: how many rows the status would like; a second one is the first of two that keys have, or
-  ///     the lower edge of what is above.
-  ///   - tapeRows: what the tape would like on a huge screen, with its frame.
-  ///   - cards: how large the cards of the cluster are in a panel of that place.
+  ///   - size: The size of the screen.
+  ///   - open: The panels to show if they fit. The bars, the timeline and the cluster are always open.
+  ///   - focus: The focused panel, which is always visible.
+  ///   - isZoomed: Whether the focused panel fills the screen.
+  ///   - lessonRows: Returns the height that the lesson needs at a given width, including its border.
+  ///   - lessonMayWiden: Whether the lesson may take width from its neighbors to avoid scrolling.
+  ///   - lessonMayFill: Whether the lesson may cover the cluster on a small screen while it has focus.
+  ///   - stage: The panel that replaces the cluster. For the space-time diagram, use `open` instead.
+  ///   - lessonPanels: The panels that the lesson asks for, most important first.
+  ///   - preferredSizes: The sizes that panels would like next to the cluster.
+  ///   - statusRows: The height that the status bar would like. A second row comes out of a two-row footer,
+  ///     or else covers the bottom border of the panel above.
+  ///   - timelineRows: The height of the timeline on a huge screen, including its border.
+  ///   - cardSize: Returns the size that node cards would have if the cluster filled a given rectangle.
   init(
     _ size: Size, open: Set<PanelID> = [], focus: PanelID = .diagram, zoomed: Bool = false,
     lessonRows: @escaping (Int) -> Int = { _ in 5 }, lessonMayWiden: Bool = false,
@@ -30,119 +37,46 @@ package struct ScreenLayout: Equatable, Sendable {
     cards: (Rect) -> CardSize = { _ in .small }
   ) {
     self.size = size
-    let screen = Rect(size)
     if size.width < 40 || size.height < 12 {
       complaint = "\(size.width)x\(size.height) is too small: at least 40x12"
       return
     }
-    let (title, below) = screen.split(top: 1)
-    let single = size.width < 80 || size.height < 24
-    let hasTwo = Self.hasTwoRowsOfKeys(size)
-    let takesEdge = !hasTwo && !single && statusRows > 1
-    let (middle, bars) = below.split(bottom: hasTwo || takesEdge && zoomed ? 3 : 2)
+    let (title, belowTitle) = Rect(size).split(top: 1)
+    let fitsOnlyOnePanel = size.width < 80 || size.height < 24
+    let hasTallFooter = Self.hasTwoRowsOfKeys(size)
+    let statusExpands = !hasTallFooter && !fitsOnlyOnePanel && statusRows > 1
+    let (content, bars) = belowTitle.split(bottom: hasTallFooter || statusExpands && zoomed ? 3 : 2)
     let (status, footer) = bars.split(top: bars.height == 3 && statusRows > 1 ? 2 : 1)
     panels = [.title: title, .status: status, .footer: footer]
-    if single || zoomed {
-      let (main, tape) = middle.split(bottom: size.height >= 16 ? 2 : 0)
-      panels[.timeline] = tape.isEmpty ? nil : tape
-      let bars: Set<PanelID> = [.title, .status, .footer, .timeline]
-      panels[
-        bars.contains(focus) ? open.contains(.spaceTime) ? .spaceTime : stage : focus
-      ] = main
+    if fitsOnlyOnePanel || zoomed {
+      let (main, timeline) = content.split(bottom: size.height >= 16 ? 2 : 0)
+      panels[.timeline] = timeline.isEmpty ? nil : timeline
+      let isBarFocused = focus == .timeline || PanelID.bars.contains(focus)
+      let stagedPanel = open.contains(.spaceTime) ? .spaceTime : stage
+      panels[isBarFocused ? stagedPanel : focus] = main
       return
     }
-    // What has the diagram's place needs no second one.
-    let beside = named.filter { open.contains($0) && $0 != stage }
-    let asked = lessonMayWiden ? lessonRows : nil
+    // The panel on the stage doesn't need a second slot.
+    let sidePanels = named.filter { open.contains($0) && $0 != stage }
+    let rowsNeeded = lessonMayWiden ? lessonRows : nil
     switch (size.width, size.height) {
-    case _ where Self.isHuge(size): arrangeHuge(middle, open, beside, preferredSizes, tapeRows)
-    case (140..., 30...): arrangeWide(middle, open, beside, preferredSizes, asked)
-    case (100..., 30...): arrangeUsual(middle, open, beside, preferredSizes, cards, asked)
-    case (100..., _): arrangeFlat(middle, open, asked)
-    default: arrangeSmall(middle, open, lessonRows(size.width), lessonMayFill && focus == .lesson)
+    case _ where Self.isHuge(size): arrangeHuge(content, open, sidePanels, preferredSizes, tapeRows)
+    case (140..., 30...): arrangeWide(content, open, sidePanels, preferredSizes, rowsNeeded)
+    case (100..., 30...): arrangeUsual(content, open, sidePanels, preferredSizes, cards, rowsNeeded)
+    case (100..., _): arrangeFlat(content, open, rowsNeeded)
+    default: arrangeSmall(content, open, lessonRows(size.width), lessonMayFill && focus == .lesson)
     }
     if open.contains(.conditions) { makeRoomForConditions() }
     if stage == .diagram, !open.contains(.spaceTime) {
-      for panel in beside where panels[panel] == nil {
-        if let preferred = preferredSizes[panel] { makeRoom(for: panel, preferred, cards) }
+      for panel in sidePanels where panels[panel] == nil {
+        if let preferredSize = preferredSizes[panel] { makeRoom(for: panel, preferredSize, cards) }
       }
     }
-    if stage != .diagram, let rect = panels[.diagram] {
-      // Where it has a place of its own the cluster goes there: no room stays empty, nothing else moves.
-      panels[.diagram] = panels[stage]
-      panels[stage] = rect
-    } else if open.contains(.spaceTime), let rect = panels[.diagram] {
-      if Self.holdsBoth(size, hasLesson: open.contains(.lesson)) {
-        (panels[.diagram], panels[.spaceTime]) =
-          rect.height >= 32 ? rect.split(bottom: rect.height / 2) : rect.split(right: rect.width / 2)
-      } else {
-        panels[.diagram] = nil
-        panels[.spaceTime] = rect
-      }
-    }
+    arrangeStage(stage, open)
     show(focus)
-    if takesEdge { takeEdge(status) }
+    if statusExpands { takeEdge(status) }
   }
-  private static func hasTwoRowsOfKeys(_ size: Size) -> Bool {
-    size.height >= 24 && (size.width < 100 || size.height < 30)
-  }
-  /// Whether the status has the row in which the frame of the tape would end.
-  static func isOpen(tape: Rect, _ size: Size) -> Bool {
-    !hasTwoRowsOfKeys(size) && tape.maxY == size.height - 3
-  }
-  /// Gives the status a second row without moving anything: the lower edge of what is above it.
-  private mutating func takeEdge(_ status: Rect) {
-    for panel in PanelID.allCases {
-      if let rect = panels[panel], rect.maxY == status.y { panels[panel] = rect.split(bottom: 1).0 }
-    }
-    panels[.status] = Rect(x: status.x, y: status.y - 1, width: status.width, height: 2)
-  }
-  /// A panel that has the keys is seen: where the table has no place for it, it takes the diagram's.
-  private mutating func show(_ panel: PanelID) {
-    let places: [PanelID] = [.diagram, .spaceTime, .chart, .lesson]
-    guard panels[panel] == nil, let place = places.first(where: { panels[$0] != nil }) else { return }
-    (panels[place], panels[panel]) = (nil, panels[place])
-  }
-  /// An author's conditions take a part of the diagram's room: below it where that is high, else beside it.
-  private mutating func makeRoomForConditions() {
-    guard let rect = panels[.diagram] else { return }
-    let (diagram, conditions) =
-      rect.height >= 18 ? rect.split(bottom: rect.height / 2) : rect.split(right: max(30, rect.width * 2 / 5))
-    panels[.diagram] = diagram
-    panels[.conditions] = conditions
-  }
-  /// Below a diagram that is high, beside one that is low if its cards stay readable; else Tab leads to it.
-  private mutating func makeRoom(for panel: PanelID, _ preferred: PreferredSize, _ cards: (Rect) -> CardSize)
-  {
-    guard let rect = panels[.diagram], rect.height >= 5 else { return }
-    if rect.height >= 16 {
-      (panels[.diagram], panels[panel]) = rect.split(
-        bottom: min(max(5, preferred.size.height), rect.height / 2))
-    } else if rect.width >= 60 {
-      let least = 22
-      let most = min(max(least, preferred.size.width), rect.width * 2 / 5)
-      // Narrow cards rather than columns of the table left out.
-      let choices: [(columns: Int, cards: CardSize)] = [
-        (most, .compact), (min(most, max(least, preferred.minimumWidth)), .narrow), (least, .narrow),
-      ]
-      for choice in choices {
-        let (diagram, beside) = rect.split(right: choice.columns)
-        if cards(diagram) <= choice.cards || cards(rect) >= .chip {
-          panels[.diagram] = diagram
-          panels[panel] = beside
-          return
-        }
-      }
-    }
-  }
-  /// Whether charts may stand beside the cluster.
-  static func mayShowCharts(_ size: Size) -> Bool { size.width >= 140 && size.height >= 30 }
-  /// Whether there is room for large cards with charts below them.
-  static func isHuge(_ size: Size) -> Bool { size.width >= 200 && size.height >= 50 }
-  /// Whether the cluster and the space-time diagram have room for both.
-  static func holdsBoth(_ size: Size, hasLesson: Bool = false) -> Bool {
-    isHuge(size) || !hasLesson && size.width >= 160 && size.height >= 45
-  }
+
   package subscript(panel: PanelID) -> Rect? { panels[panel] }
 
   /// The visible panels, in drawing order.
@@ -150,24 +84,43 @@ package struct ScreenLayout: Equatable, Sendable {
     PanelID.allCases.compactMap { panel in self[panel].map { (panel, $0) } }
   }
 
-  /// The columns of a lesson beside the diagram: more than usual where a question needs them to be whole.
-  private static func columns(_ usual: Int, most: Int, rows: Int, _ asked: ((Int) -> Int)?) -> Int {
-    guard let asked else { return usual }
-    return stride(from: usual, to: most, by: 4).first { asked($0) <= rows } ?? max(usual, most)
+  // MARK: Screen sizes
+
+  /// Returns whether charts fit next to the cluster.
+  static func mayShowCharts(_ size: Size) -> Bool { size.width >= 140 && size.height >= 30 }
+
+  /// Returns whether the screen fits large cards with charts below them.
+  static func isHuge(_ size: Size) -> Bool { size.width >= 200 && size.height >= 50 }
+
+  /// Returns whether the cluster and the space-time diagram fit on the screen together.
+  static func holdsBoth(_ size: Size, hasLesson: Bool = false) -> Bool {
+    isHuge(size) || !hasLesson && size.width >= 160 && size.height >= 45
   }
 
-  /// 80x24: the lesson under the diagram in the rows it needs, five at least; the tape without a frame.
-  private mutating func arrangeSmall(_ middle: Rect, _ open: Set<PanelID>, _ lessonRows: Int, _ mayFill: Bool)
-  {
-    let (upper, tape) = middle.split(bottom: 2)
-    panels[.timeline] = tape
+  /// Returns whether a two-row status bar has taken over the timeline's bottom border.
+  static func isOpen(tape timeline: Rect, _ size: Size) -> Bool {
+    !hasTwoRowsOfKeys(size) && timeline.maxY == size.height - 3
+  }
+
+  private static func hasTwoRowsOfKeys(_ size: Size) -> Bool {
+    size.height >= 24 && (size.width < 100 || size.height < 30)
+  }
+
+  // MARK: The arrangement for each size
+
+  /// From 80x24: the lesson goes below the cluster, in at least five rows, and the timeline has no border.
+  private mutating func arrangeSmall(
+    _ content: Rect, _ open: Set<PanelID>, _ lessonRows: Int, _ lessonMayFill: Bool
+  ) {
+    let (upper, timeline) = content.split(bottom: 2)
+    panels[.timeline] = timeline
     if open.contains(.lesson) {
-      if mayFill, lessonRows > upper.height - 8 {
+      if lessonMayFill, lessonRows > upper.height - 8 {
         panels[.lesson] = upper
         return
       }
       let rows = min(max(lessonRows, 5 + max(0, upper.height - 18) / 3), max(5, upper.height - 8))
-      (panels[.diagram], panels[.lesson]) = upper.split(bottom: rows)
+      assign(upper.split(bottom: rows), to: .diagram, and: .lesson)
     } else {
       let rows = upper.height >= 24 ? 6 : 0
       let (diagram, events) = upper.split(bottom: rows)
@@ -175,46 +128,47 @@ package struct ScreenLayout: Equatable, Sendable {
       if rows > 0 { panels[.events] = events }
     }
   }
-  /// Wide but low: a column beside the diagram.
-  private mutating func arrangeFlat(_ middle: Rect, _ open: Set<PanelID>, _ asked: ((Int) -> Int)?) {
-    let (upper, tape) = middle.split(bottom: 2)
-    panels[.timeline] = tape
-    let usual = min(44, 37 + max(0, size.width - 100) / 4)
-    let column = Self.columns(usual, most: size.width * 3 / 4, rows: upper.height, asked)
-    let (left, right) = upper.split(right: column)
-    panels[.diagram] = left
-    panels[open.contains(.lesson) ? .lesson : .inspector] = right
+
+  /// From 100x24: the lesson or the inspector gets a column next to the cluster.
+  private mutating func arrangeFlat(_ content: Rect, _ open: Set<PanelID>, _ rowsNeeded: ((Int) -> Int)?) {
+    let (upper, timeline) = content.split(bottom: 2)
+    panels[.timeline] = timeline
+    let defaultWidth = min(44, 37 + max(0, size.width - 100) / 4)
+    let width = Self.columns(defaultWidth, most: size.width * 3 / 4, rows: upper.height, rowsNeeded)
+    assign(upper.split(right: width), to: .diagram, and: open.contains(.lesson) ? .lesson : .inspector)
   }
-  /// 100x30, the picture of the mock-ups.
+
+  /// From 100x30: adds the events below the cluster, and a border around the timeline.
   private mutating func arrangeUsual(
-    _ middle: Rect, _ open: Set<PanelID>, _ named: [PanelID], _ preferredSizes: [PanelID: PreferredSize],
-    _ cards: (Rect) -> CardSize, _ asked: ((Int) -> Int)?
+    _ content: Rect, _ open: Set<PanelID>, _ sidePanels: [PanelID],
+    _ preferredSizes: [PanelID: PreferredSize], _ cardSize: (Rect) -> CardSize, _ rowsNeeded: ((Int) -> Int)?
   ) {
-    let (upper, tape) = middle.split(bottom: 4)
-    panels[.timeline] = tape
+    let (upper, timeline) = content.split(bottom: 4)
+    panels[.timeline] = timeline
     let (top, bottom) = upper.split(bottom: 4 + max(0, upper.height - 23) / 4)
-    let usual = 37 + max(0, size.width - 100) / 4
-    var (left, right) = top.split(right: usual)
+    let defaultWidth = 37 + max(0, size.width - 100) / 4
+    var (left, right) = top.split(right: defaultWidth)
     var events = bottom
-    if open.contains(.lesson), let asked, asked(usual) > top.height {
-      // A question is seen whole: first the events make room, then the diagram.
-      let columns = Self.columns(usual, most: size.width * 3 / 5, rows: upper.height, asked)
-      left = top.split(right: columns).0
-      right = upper.split(right: columns).1
-      events = bottom.split(right: columns).0
+    if open.contains(.lesson), let rowsNeeded, rowsNeeded(defaultWidth) > top.height {
+      // To show a question in full, take space from the events first and then from the cluster.
+      let width = Self.columns(defaultWidth, most: size.width * 3 / 5, rows: upper.height, rowsNeeded)
+      left = top.split(right: width).0
+      right = upper.split(right: width).1
+      events = bottom.split(right: width).0
     }
     panels[.events] = events
     panels[.diagram] = left
     if open.contains(.lesson) {
       panels[.lesson] = right
-      // Space-time has use for all the height that nobody asked for.
-      let usual = open.contains(.history) && !open.contains(.spaceTime) ? [PanelID.history] : []
-      let wanted = (named + usual).filter { preferredSizes[$0] != nil || $0 == .history }
-      if let first = wanted.first, top.height >= 19 {
-        let rows = preferredSizes[first].map { Self.rows(min(max(5, $0.size.height), 9), left, cards) } ?? 6
-        (panels[.diagram], panels[first]) = left.split(bottom: rows)
-        // A second one that the lesson names takes the place of the events, which have a key of their own.
-        if let second = named.first(where: { $0 != first && wanted.contains($0) }) {
+      // The space-time diagram needs the height, so the history joins it only if the lesson asks.
+      let defaultPanels = open.contains(.history) && !open.contains(.spaceTime) ? [PanelID.history] : []
+      let candidates = (sidePanels + defaultPanels).filter { preferredSizes[$0] != nil || $0 == .history }
+      if let first = candidates.first, top.height >= 19 {
+        let maxRows = preferredSizes[first].map { min(max(5, $0.size.height), 9) }
+        let rows = maxRows.map { Self.rows($0, left, cardSize) } ?? 6
+        assign(left.split(bottom: rows), to: .diagram, and: first)
+        // The lesson's second panel replaces the events, which are still reachable through their own key.
+        if let second = sidePanels.first(where: { $0 != first && candidates.contains($0) }) {
           panels[.events] = nil
           panels[second] = events
         }
@@ -222,74 +176,170 @@ package struct ScreenLayout: Equatable, Sendable {
     } else {
       panels[.inspector] = right
       if open.contains(.history) {
-        (panels[.inspector], panels[.history]) = right.split(bottom: right.height * 2 / 5)
+        assign(right.split(bottom: right.height * 2 / 5), to: .inspector, and: .history)
       }
     }
   }
-  /// As many as it has, or so many fewer that the cluster above it keeps its cards.
-  private static func rows(_ most: Int, _ rect: Rect, _ cards: (Rect) -> CardSize) -> Int {
-    let choices = [most, 6, 5].filter { $0 <= most }
-    func fitting(_ size: CardSize) -> Int? { choices.first { cards(rect.split(bottom: $0).0) <= size } }
-    return fitting(.compact) ?? fitting(.narrow) ?? most
-  }
-  /// 140x40: a third column for the inspector.
+
+  /// From 140x30: adds a third column for the inspector.
   private mutating func arrangeWide(
-    _ middle: Rect, _ open: Set<PanelID>, _ named: [PanelID], _ preferredSizes: [PanelID: PreferredSize],
-    _ asked: ((Int) -> Int)?
+    _ content: Rect, _ open: Set<PanelID>, _ sidePanels: [PanelID],
+    _ preferredSizes: [PanelID: PreferredSize], _ rowsNeeded: ((Int) -> Int)?
   ) {
-    let (upper, tape) = middle.split(bottom: 4)
-    panels[.timeline] = tape
+    let (upper, timeline) = content.split(bottom: 4)
+    panels[.timeline] = timeline
     let (top, bottom) = upper.split(bottom: max(5, upper.height / 4))
     let (main, inspector) = top.split(right: 34)
     panels[.inspector] = inspector
     if open.contains(.lesson) {
-      let columns = Self.columns(38, most: main.width * 3 / 5, rows: main.height, asked)
-      (panels[.diagram], panels[.lesson]) = main.split(right: columns)
+      let width = Self.columns(38, most: main.width * 3 / 5, rows: main.height, rowsNeeded)
+      assign(main.split(right: width), to: .diagram, and: .lesson)
     } else {
       panels[.diagram] = main
     }
-    let extras = extras(open, named, preferredSizes)
-    if let second = extras.first {
-      (panels[.events], panels[second]) = bottom.split(left: bottom.width / 2)
+    let extras = extras(open, sidePanels, preferredSizes)
+    if let first = extras.first {
+      assign(bottom.split(left: bottom.width / 2), to: .events, and: first)
     } else {
       panels[.events] = bottom
     }
-    if extras.count > 1, named.contains(extras[1]) {
-      (panels[.inspector], panels[extras[1]]) = inspector.split(bottom: inspector.height * 2 / 5)
+    if extras.count > 1, sidePanels.contains(extras[1]) {
+      assign(inspector.split(bottom: inspector.height * 2 / 5), to: .inspector, and: extras[1])
     }
   }
-  /// 200x60: large cards, the log and the inspector as a column of their own, charts below the diagram.
+
+  /// From 200x50: the inspector and the events share a column, and the extra panels go below the cluster.
   private mutating func arrangeHuge(
-    _ middle: Rect, _ open: Set<PanelID>, _ named: [PanelID], _ preferredSizes: [PanelID: PreferredSize],
-    _ tapeRows: Int
+    _ content: Rect, _ open: Set<PanelID>, _ sidePanels: [PanelID],
+    _ preferredSizes: [PanelID: PreferredSize], _ timelineRows: Int
   ) {
-    let (left, right) = middle.split(right: max(64, min(100, size.width * 2 / 5)))
-    let (upper, tape) = left.split(bottom: tapeRows)
-    panels[.timeline] = tape
-    (panels[.inspector], panels[.events]) = right.split(top: right.height * 2 / 5)
-    let extras = extras(open, named, preferredSizes)
+    let (left, right) = content.split(right: max(64, min(100, size.width * 2 / 5)))
+    let (upper, timeline) = left.split(bottom: timelineRows)
+    panels[.timeline] = timeline
+    assign(right.split(top: right.height * 2 / 5), to: .inspector, and: .events)
+    let extras = extras(open, sidePanels, preferredSizes)
     let (top, bottom) = upper.split(bottom: extras.isEmpty ? 0 : max(8, upper.height / 4))
     if open.contains(.lesson) {
-      (panels[.diagram], panels[.lesson]) = top.split(right: 42)
+      assign(top.split(right: 42), to: .diagram, and: .lesson)
     } else {
       panels[.diagram] = top
     }
-    var rest = bottom
+    var freeArea = bottom
     for (index, panel) in extras.enumerated() {
-      // A table has the columns that it asks for, as long as each of the others keeps 30.
-      let others = extras.count - index - 1
-      let preferredWidth = min(preferredSizes[panel]?.size.width ?? 0, rest.width - 30 * others)
-      (panels[panel], rest) = rest.split(left: max(rest.width / (others + 1), preferredWidth))
+      // A panel gets its preferred width as long as that leaves 30 columns for each remaining one.
+      let remainingCount = extras.count - index - 1
+      let preferredWidth = min(preferredSizes[panel]?.size.width ?? 0, freeArea.width - 30 * remainingCount)
+      let (rect, rest) = freeArea.split(left: max(freeArea.width / (remainingCount + 1), preferredWidth))
+      panels[panel] = rect
+      freeArea = rest
     }
   }
-  /// What stands beside the events where there is room: what the lesson names, then what always tells much.
+
+  /// Returns the additional panels for a large screen: the lesson's first, then the history and the charts.
   private func extras(
-    _ open: Set<PanelID>, _ named: [PanelID], _ preferredSizes: [PanelID: PreferredSize]
+    _ open: Set<PanelID>, _ sidePanels: [PanelID], _ preferredSizes: [PanelID: PreferredSize]
   ) -> [PanelID] {
-    var extras = named.filter { preferredSizes[$0] != nil || [.history, .chart].contains($0) }
+    var extras = sidePanels.filter { preferredSizes[$0] != nil || [.history, .chart].contains($0) }
     for panel in [PanelID.history, .chart] where open.contains(panel) && !extras.contains(panel) {
       extras.append(panel)
     }
     return extras
+  }
+
+  /// Returns the width of the lesson's column, which grows from the default until the page fits in `height`.
+  private static func columns(
+    _ defaultWidth: Int, most maxWidth: Int, rows: Int, _ rowsNeeded: ((Int) -> Int)?
+  ) -> Int {
+    guard let rowsNeeded else { return defaultWidth }
+    let widths = stride(from: defaultWidth, to: maxWidth, by: 4)
+    return widths.first { rowsNeeded($0) <= rows } ?? max(defaultWidth, maxWidth)
+  }
+
+  /// Returns the height of a panel below the cluster, reduced if that lets the cluster keep readable cards.
+  private static func rows(_ maxRows: Int, _ rect: Rect, _ cardSize: (Rect) -> CardSize) -> Int {
+    let candidates = [maxRows, 6, 5].filter { $0 <= maxRows }
+    func height(allowing size: CardSize) -> Int? {
+      candidates.first { cardSize(rect.split(bottom: $0).0) <= size }
+    }
+    return height(allowing: .compact) ?? height(allowing: .narrow) ?? maxRows
+  }
+
+  // MARK: Adjustments
+
+  /// Splits off part of the cluster's area for an author's conditions.
+  private mutating func makeRoomForConditions() {
+    guard let rect = panels[.diagram] else { return }
+    let parts =
+      rect.height >= 18 ? rect.split(bottom: rect.height / 2) : rect.split(right: max(30, rect.width * 2 / 5))
+    assign(parts, to: .diagram, and: .conditions)
+  }
+
+  /// Splits off part of the cluster's area for a panel: below a tall cluster, or next to a short one if its
+  /// cards stay readable. Otherwise the panel stays hidden until it gets focus.
+  private mutating func makeRoom(
+    for panel: PanelID, _ preferredSize: PreferredSize, _ cardSize: (Rect) -> CardSize
+  ) {
+    guard let rect = panels[.diagram], rect.height >= 5 else { return }
+    if rect.height >= 16 {
+      let rows = min(max(5, preferredSize.size.height), rect.height / 2)
+      assign(rect.split(bottom: rows), to: .diagram, and: panel)
+    } else if rect.width >= 60 {
+      let minWidth = 22
+      let maxWidth = min(max(minWidth, preferredSize.size.width), rect.width * 2 / 5)
+      let readableWidth = min(maxWidth, max(minWidth, preferredSize.minimumWidth))
+      // Shrink the cards before making the panel so narrow that it has to drop columns.
+      let candidates: [(width: Int, smallestCard: CardSize)] = [
+        (maxWidth, .compact), (readableWidth, .narrow), (minWidth, .narrow),
+      ]
+      for candidate in candidates {
+        let (left, right) = rect.split(right: candidate.width)
+        if cardSize(left) <= candidate.smallestCard || cardSize(rect) >= .chip {
+          panels[.diagram] = left
+          panels[panel] = right
+          return
+        }
+      }
+    }
+  }
+
+  /// Gives the cluster's area to the panel on the stage, or shares it with the space-time diagram.
+  private mutating func arrangeStage(_ stage: PanelID, _ open: Set<PanelID>) {
+    guard let rect = panels[.diagram] else { return }
+    if stage != .diagram {
+      // If the panel already has a slot, swap it with the cluster, so no gap opens and nothing else moves.
+      panels[.diagram] = panels[stage]
+      panels[stage] = rect
+    } else if open.contains(.spaceTime) {
+      if Self.holdsBoth(size, hasLesson: open.contains(.lesson)) {
+        let halves =
+          rect.height >= 32 ? rect.split(bottom: rect.height / 2) : rect.split(right: rect.width / 2)
+        assign(halves, to: .diagram, and: .spaceTime)
+      } else {
+        panels[.diagram] = nil
+        panels[.spaceTime] = rect
+      }
+    }
+  }
+
+  /// Makes sure that a panel is visible. If it has no slot, it takes over the cluster's or the next best one.
+  private mutating func show(_ panel: PanelID) {
+    let candidates: [PanelID] = [.diagram, .spaceTime, .chart, .lesson]
+    guard panels[panel] == nil, let donor = candidates.first(where: { panels[$0] != nil }) else { return }
+    panels[panel] = panels[donor]
+    panels[donor] = nil
+  }
+
+  /// Gives the status bar a second row by covering the bottom border of the panels above, so nothing moves.
+  private mutating func takeEdge(_ status: Rect) {
+    for panel in PanelID.allCases {
+      if let rect = panels[panel], rect.maxY == status.y { panels[panel] = rect.split(bottom: 1).0 }
+    }
+    panels[.status] = Rect(x: status.x, y: status.y - 1, width: status.width, height: 2)
+  }
+
+  /// Gives the two parts of a split rectangle to two panels.
+  private mutating func assign(_ parts: (Rect, Rect), to first: PanelID, and second: PanelID) {
+    panels[first] = parts.0
+    panels[second] = parts.1
   }
 }

@@ -3,19 +3,24 @@ import Lessons
 import Sessions
 import TUI
 
-/// The panels of a run, and how they're arranged: which one has focus, and which one is on the stage.
+/// The panels of a run and how they're arranged, including which one has focus and which one is on the stage.
 ///
-/// The stage is the large area where the cluster normally is.
+/// The stage is the large area that normally shows the cluster.
 package struct Workspace: Sendable {
   package var focus = PanelID.diagram
+
   /// Whether the focused panel fills the screen.
   package var isZoomed = false
+
   package var stage = PanelID.diagram
-  /// Whether the learner closed the space-time diagram on a screen where it opens by itself.
+
+  /// Whether the learner closed the space-time diagram on a screen where it opens automatically.
   package var isSpaceTimeDismissed = false
+
   /// The panel in which the mouse button is being held down.
   package var draggedPanel: PanelID?
-  /// One value for each of `panelTypes`.
+
+  /// One instance of each of `panelTypes`, in the same order.
   var panels: [any Panel] = panelTypes.map { $0.init() }
 
   package init() {}
@@ -50,6 +55,7 @@ package struct Workspace: Sendable {
     for index in panels.indices { _ = panels[index].handle(.pageChanged, in: context) }
   }
 
+  /// Returns a panel's status. A concealed panel contributes no keys.
   package func status(of id: PanelID, in context: ViewContext) -> PanelStatus {
     guard let index = id.index else { return PanelStatus() }
     var status = panels[index].status(in: context)
@@ -98,10 +104,12 @@ package struct Workspace: Sendable {
     theme.settle(&canvas, in: rect)
   }
 
+  /// Returns whether a placeholder replaces the panel, because it shows more than the viewpoint knows.
   private func isConcealed(_ id: PanelID, in context: ViewContext) -> Bool {
     context.viewpoint != nil && id.info?.traits.contains(.supportsViewpoint) == false
   }
 
+  /// Returns the panel's index in `panels`, or nil if it can't receive the event.
   private func index(of id: PanelID, receiving event: PanelEvent, in context: ViewContext) -> Int? {
     event.needsContent && isConcealed(id, in: context) ? nil : id.index
   }
@@ -111,13 +119,13 @@ package struct Workspace: Sendable {
   /// Returns where each panel goes, on the context's screen unless another size is given.
   package func layout(for size: Size? = nil, in context: ViewContext) -> ScreenLayout {
     let size = size ?? context.size
-    let page = LessonPane(in: context)
-    var isText = false
-    var isGoal = false
+    let lessonPane = LessonPane(in: context)
+    var isTextPage = false
+    var isOpenGoal = false
     switch context.lesson?.page.task {
-    case .question: isText = true
-    case .read: isText = context.lesson?.isFinished == false
-    case .goal: isGoal = context.lesson?.stage == .open
+    case .question: isTextPage = true
+    case .read: isTextPage = context.lesson?.isFinished == false
+    case .goal: isOpenGoal = context.lesson?.stage == .open
     default: break
     }
     let isAuthoring = context.authoringProblems != nil
@@ -127,9 +135,9 @@ package struct Workspace: Sendable {
       (world.schema.description.epoch == nil ? 4 : 5) + min(3, context.session.branches.count - 1)
     return ScreenLayout(
       size, open: Set(ids(.open, in: context)), focus: focus, zoomed: isZoomed,
-      lessonRows: { page?.leastHeight(width: $0) ?? 5 },
-      lessonMayWiden: isText && !isAuthoring,
-      lessonMayFill: (isText || isGoal) && !isAuthoring,
+      lessonRows: { lessonPane?.leastHeight(width: $0) ?? 5 },
+      lessonMayWiden: isTextPage && !isAuthoring,
+      lessonMayFill: (isTextPage || isOpenGoal) && !isAuthoring,
       stage: stage == .spaceTime ? .diagram : stage, named: context.lessonPanels,
       preferredSizes: context.lessonPanels.reduce(into: [:]) { sizes, id in
         sizes[id] = id.index.flatMap { panels[$0].preferredSize }
@@ -155,7 +163,7 @@ package struct Workspace: Sendable {
   /// Returns the panel that the lesson wants on the stage, on a screen of the given size.
   package func lessonStage(for size: Size, in context: ViewContext) -> PanelID {
     let layout = context.lesson?.layout
-    // Judging a history takes the whole stage.
+    // Ordering a history by hand needs the whole stage.
     if layout?.judge == .learner, context.lessonPanels.contains(.history) { return .history }
     let panel = context.lessonPanels.first { id in
       guard let view = id.info?.view else { return false }
@@ -197,18 +205,19 @@ package struct Workspace: Sendable {
     }
   }
 
-  /// Returns the names of the next Tab stops, up to a panel that the lesson opened but that doesn't fit on
-  /// the screen. Returns nil if there's no such panel within two stops.
+  /// Returns the names of the next Tab stops, up to and including a panel that the lesson opened but that
+  /// doesn't fit on the screen. Returns nil if there's no such panel within two stops.
   package func pathToOffscreenPanel(in context: ViewContext) -> String? {
     guard let lesson = context.lesson, !context.lessonPanels.isEmpty else { return nil }
     let order = tabOrder(in: context)
     let layout = layout(in: context)
     let start = order.firstIndex(of: focus) ?? 0
-    let ahead = (1...2).compactMap { order.indices.cycle(from: start, by: $0) }.map { order[$0] }
-    guard let end = ahead.firstIndex(where: { context.lessonPanels.contains($0) && layout[$0] == nil }) else {
+    let nextStops = (1...2).compactMap { order.indices.cycle(from: start, by: $0) }.map { order[$0] }
+    guard let end = nextStops.firstIndex(where: { context.lessonPanels.contains($0) && layout[$0] == nil })
+    else {
       return nil
     }
-    let names = ahead[...end].map { id in
+    let names = nextStops[...end].map { id in
       lesson.layout.panels.first { PanelID(named: $0) == id && id != .diagram } ?? id.rawValue
     }
     return names.joined(separator: ", ")

@@ -80,7 +80,7 @@ enum KeysHelp {
       are off. Stopping anywhere else would give away something the node can't know.
       """)
     page.section("Timeline markers")
-    page.list(TimelinePane.signTable.map { ($0.sign, $0.sentence) })
+    page.list(TimelinePane.signTable.map { ($0.symbol, $0.meaning) })
   }
 
   private static func views(_ page: inout HelpPage) {

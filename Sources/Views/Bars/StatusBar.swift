@@ -1,0 +1,52 @@
+import TUI
+
+/// The bar that describes what just happened. It grows to two rows for a long message.
+package struct StatusBar: Pane {
+  private let text: String
+  private let withoutHint: String
+  package var theme: Theme
+  package init(text: String, theme: Theme) { self.init(StatusLine(text: text), theme: theme) }
+
+  package init(_ line: StatusLine, theme: Theme) {
+    text = Self.withoutCodeMarkers(line.whole)
+    withoutHint = Self.withoutCodeMarkers(line.text)
+    self.theme = theme
+  }
+
+  /// Strips code spans, which a lesson's pause message can contain, because the status bar has only one
+  /// style.
+  private static func withoutCodeMarkers(_ text: String) -> String {
+    guard text.contains("`") else { return text }
+    return wrapped(text, width: text.columns).joined(separator: " ")
+  }
+
+  package func draw(on canvas: inout Canvas, in rect: Rect) {
+    canvas.clipped(to: rect) { canvas in
+      for (row, line) in lines(width: rect.width - 2, rows: rect.height).enumerated() {
+        canvas.write([Span(line)], at: Point(rect.x + 1, rect.y + row), width: rect.width - 2)
+      }
+      theme.settle(&canvas, in: rect)
+    }
+  }
+
+  /// Returns the number of rows that the message needs, 1 or 2. The hint alone doesn't justify a second row.
+  package func wantedRows(width: Int) -> Int {
+    width < 3 || text.columns <= width - 2 || withoutHint.columns <= width - 2 ? 1 : 2
+  }
+
+  /// Fits the message into `rows` lines, by dropping the hint if necessary and truncating as a last resort.
+  func lines(width: Int, rows: Int) -> [String] {
+    guard width > 0, rows > 0 else { return [] }
+    for candidate in [text, withoutHint] where candidate.columns <= width { return [candidate] }
+    for candidate in [text, withoutHint] {
+      let lines = Self.wrapped(candidate, width: width)
+      if lines.count <= rows { return lines }
+    }
+    let lines = Self.wrapped(withoutHint, width: width)
+    return lines.prefix(rows - 1) + [lines.dropFirst(rows - 1).joined(separator: " ").cut(to: width)]
+  }
+
+  private static func wrapped(_ text: String, width: Int) -> [String] {
+    TextFlow(text, width: width).lines.map(\.text)
+  }
+}

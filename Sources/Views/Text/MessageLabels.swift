@@ -1,0 +1,37 @@
+import Engine
+import TUI
+import Wording
+
+extension MessageView {
+  /// The possible labels for this message in a diagram.
+  var labels: MessageLabels {
+    let copySuffix = name.copy.map { String(repeating: "'", count: min(2, max(1, $0))) } ?? ""
+    let firstField = payload.parts.first.flatMap { $0.words.columns <= 12 ? $0 : nil }
+    return MessageLabels(kind: name.kind, first: firstField, copy: copySuffix)
+  }
+}
+
+/// The possible labels for a message, built from its kind and its first payload field: `heartbeat epoch=2`,
+/// `heartbeat` and `epoch=2`.
+struct MessageLabels {
+  let kind: String
+
+  /// The first payload field, or nil if there is none or it's too long for a label.
+  let first: Payload.Part?
+
+  /// One or two primes (`'`) for a duplicate, or an empty string for an original.
+  let copy: String
+
+  /// Returns the labels in order of preference.
+  ///
+  /// - Parameter preferringValue: Puts the bare value first. On a busy link that's enough to tell messages
+  ///   apart, and longer labels would hide the link.
+  func inOrder(preferringValue: Bool) -> [String] {
+    guard let first else { return [kind + copy] }
+    let value = first.words
+    let namedValue = first.label.map { "\($0)=\(value)" } ?? value
+    let fullLabel = "\(kind) \(namedValue)\(copy)"
+    return preferringValue
+      ? [value + copy, fullLabel, kind + copy] : [fullLabel, kind + copy, namedValue + copy]
+  }
+}

@@ -1,0 +1,25 @@
+import TUI
+
+extension String {
+  package var capitalisedFirst: String { prefix(1).uppercased() + dropFirst() }
+
+  /// Truncates the string to `width` columns and appends an ellipsis, preferably at a word boundary outside
+  /// of brackets.
+  package func cut(to width: Int) -> String {
+    guard columns > width else { return self }
+    var bracketDepth = 0
+    var end: Index?
+    var column = 0
+    for index in indices {
+      guard column + 2 <= width else { break }
+      if self[index] == " ", bracketDepth == 0 { end = index }
+      if "([".contains(self[index]) { bracketDepth += 1 }
+      if ")]".contains(self[index]) { bracketDepth = max(0, bracketDepth - 1) }
+      column += 1
+    }
+    guard let end, end > startIndex else { return fitted(to: width) }
+    let visiblePart = self[..<end]
+    return visiblePart.hasSuffix(",") || visiblePart.hasSuffix(":")
+      ? visiblePart.dropLast() + " …" : visiblePart + " …"
+  }
+}

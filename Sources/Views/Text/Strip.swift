@@ -1,0 +1,55 @@
+import Engine
+import TUI
+import Wording
+
+/// A one-line summary of a list, such as a node's log.
+///
+/// It spells out the items if they fit. Otherwise it shows a block for each item, followed by the newest one
+/// if there's space.
+struct Strip {
+  let items: [Value]
+  init(_ items: [Value]) { self.items = items }
+
+  func text(width: Int) -> String {
+    guard !items.isEmpty else { return "·".fitted(to: width) }
+    let flags = items.compactMap { item in
+      if case .bool(let isSet) = item { isSet } else { nil }
+    }
+    if flags.count == items.count { return marks(flags, width: width) }
+    if isOfShares { return items.suffix(width).map(Self.mark).joined() }
+    let itemTexts = items.map(brief)
+    let fullText = itemTexts.joined(separator: " ")
+    if fullText.columns <= width { return fullText }
+    let count = items.count
+    if let last = itemTexts.last, count + last.columns <= width {
+      return String(repeating: "■", count: count - 1) + " " + last
+    }
+    if let last = itemTexts.last, count + 4 <= width {
+      let prefix = count > 1 ? String(repeating: "■", count: count - 1) + " " : ""
+      return prefix + last.fitted(to: width - prefix.columns)
+    }
+    return marks(Array(repeating: true, count: count), width: width)
+  }
+
+  /// Whether every item is a percentage. Such a list gets one shaded block per item, and keeps only the
+  /// newest items if they don't all fit.
+  var isOfShares: Bool {
+    !items.isEmpty && items.allSatisfy { if case .percent = $0 { true } else { false } }
+  }
+
+  private static func mark(_ percentage: Value) -> String {
+    switch percentage {
+    case .percent(ppm: 0): "□"
+    case .percent(ppm: 1_000_000): "■"
+    default: "▒"
+    }
+  }
+
+  /// Returns a filled or empty block for each flag, or a row of blocks followed by the count if they don't
+  /// fit.
+  private func marks(_ flags: [Bool], width: Int) -> String {
+    if flags.count <= width { return flags.map { $0 ? "■" : "□" }.joined() }
+    let suffix = " \(flags.count)"
+    return String(repeating: "■", count: max(0, width - suffix.columns)) + suffix
+  }
+}
