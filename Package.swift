@@ -107,7 +107,7 @@ let package = Package(
         "Engine",
       ]),
     .testTarget(name: "TUITests", dependencies: ["TUI"]),
-    .testTarget(name: "CursesTests", dependencies: ["TUI", "TestSupport", "terminal-probe"]),
+    .testTarget(name: "CursesTests", dependencies: ["Curses", "TUI", "TestSupport", "terminal-probe"]),
     .testTarget(
       name: "AppTests",
       dependencies: [

@@ -4,7 +4,7 @@ import Testing
 /// Checks which commands a run reports as having had no effect.
 @Suite struct IgnoredCommandTests {
   private func ignored(_ script: String) throws -> [IgnoredCommand] {
-    try play("replicated-kv", script, until: "3s").ignoredCommands
+    try play("replicated-kv", script, until: "3s", allowsIgnoredFaults: true).ignoredCommands
   }
 
   @Test(arguments: [
@@ -31,6 +31,10 @@ import Testing
     let commands = try ignored(
       "1s drop n1>n2 replicate#1\n1s hold n1>n2 replicate#1\n2s op n1 write greeting bye")
     #expect(commands.map(\.command.name) == ["hold"])
+  }
+
+  @Test func `a test fails if its script targets a message that is never sent`() {
+    withKnownIssue { _ = try play("replicated-kv", "1s drop n1>n2 replicate#9", until: "3s") }
   }
 
   @Test func `commands that work are not listed`() throws {

@@ -1,21 +1,42 @@
 import Engine
 import Sessions
 import Systems
+import Testing
 import Wording
 
 /// Runs a script on a system from the catalog and returns the final world.
 ///
 /// Lines without a time run at the start. Unless the script has `nodes` or `client` lines, the system uses
 /// the nodes and clients from its description.
+///
+/// A message fault that has no effect fails the test, since it usually names a message that doesn't exist.
+/// Pass `allowsIgnoredFaults` if that's intended.
 func play(
-  _ system: String, seed: UInt64 = 1, _ script: String = "", until end: String = "10s"
+  _ system: String, seed: UInt64 = 1, _ script: String = "", until end: String = "10s",
+  allowsIgnoredFaults: Bool = false
 ) throws -> any World {
   var reader = ScenarioReader(systems: .netsplit)
   let lines = ["system \(system)", "seed \(seed)"] + script.split(separator: "\n").map(String.init)
   for (index, text) in lines.enumerated() { try reader.read(text, line: index + 1) }
   let position = try Position(parsing: end)
   let run = try Run(name: "test", scenario: reader.finish(), branches: Branches(end: position))
-  return Playback(playing: run).world
+  let world = Playback(playing: run).world
+  if allowsIgnoredFaults { return world }
+  for ignored in world.ignoredCommands where ignored.command.isMessageFault {
+    let command = CommandText(roster: world.roster).print(ignored.command)
+    Issue.record("\(command) had no effect on \(system): \(ignored.explanation(in: world.roster))")
+  }
+  return world
+}
+
+extension Command {
+  fileprivate var isMessageFault: Bool {
+    guard case .fault(let fault) = self else { return false }
+    switch fault {
+    case .drop, .duplicate, .hold, .release, .deliver, .corrupt: return true
+    default: return false
+    }
+  }
 }
 
 extension World {

@@ -257,7 +257,10 @@ package struct RecordingFile: Sendable {
     size = completeLength
     do {
       if completeLength < data.count { try descriptor.resize(to: Int64(completeLength)) }
-    } catch { throw StoreError(writing: path, error) }
+    } catch {
+      close()
+      throw StoreError(writing: path, error)
+    }
   }
 
   package mutating func append(_ lines: [String]) throws(StoreError) {

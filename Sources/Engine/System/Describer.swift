@@ -68,6 +68,7 @@ struct Describer: Sendable {
     case .struct where content is any CustomStringConvertible: return .text("\(content)")
     case .optional: return mirror.children.first.map { value($0.value) } ?? .none
     case .collection: return .list(mirror.children.map { value($0.value) })
+    case .set, .dictionary: return Value(reflecting: content).named(in: roster)
     case .struct, .tuple: return .text("(\(Payload("", parts(mirror)).description.dropFirst()))")
     case .enum: return .text(payload(of: content).description)
     default: return .text("\(content)")

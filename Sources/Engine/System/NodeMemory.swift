@@ -57,6 +57,8 @@ extension World {
 
 extension Value {
   /// Converts an arbitrary value, such as a property of a disk, for display.
+  ///
+  /// Sets and dictionaries become sorted lists, because their own order differs from process to process.
   init(reflecting subject: Any) {
     switch subject {
     case let value as Bool: self = .bool(value)
@@ -68,11 +70,33 @@ extension Value {
     case let value as [Any]: self = .list(value.map(Value.init(reflecting:)))
     default:
       let mirror = Mirror(reflecting: subject)
-      if mirror.displayStyle == .optional {
-        self = mirror.children.first.map { Value(reflecting: $0.value) } ?? .none
-      } else {
-        self = .text(String(describing: subject))
+      switch mirror.displayStyle {
+      case .optional: self = mirror.children.first.map { Value(reflecting: $0.value) } ?? .none
+      case .set:
+        self = .list(mirror.children.map { Value(reflecting: $0.value) }.sorted { $0.sortKey < $1.sortKey })
+      case .dictionary:
+        let pairs = mirror.children.map { entry in
+          Mirror(reflecting: entry.value).children.map { Value(reflecting: $0.value) }
+        }
+        self = .list(pairs.sorted { $0[0].sortKey < $1[0].sortKey }.map(Value.list))
+      case _ where !(subject is any CustomStringConvertible) && mirror.containsUnorderedCollection:
+        let properties = mirror.children.map { "\($0.label ?? "_"): \(Value(reflecting: $0.value))" }
+        self = .text("(\(properties.joined(separator: ", ")))")
+      default: self = .text(String(describing: subject))
       }
     }
+  }
+
+  /// Orders integers numerically, and everything else by its text.
+  private var sortKey: (Int, String) {
+    if case .int(let number) = self { (number, "") } else { (.max, description) }
+  }
+}
+
+extension Mirror {
+  /// Whether the subject is a set or dictionary, or contains one at any depth.
+  fileprivate var containsUnorderedCollection: Bool {
+    displayStyle == .set || displayStyle == .dictionary
+      || children.contains { Mirror(reflecting: $0.value).containsUnorderedCollection }
   }
 }

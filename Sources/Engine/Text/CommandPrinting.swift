@@ -145,13 +145,7 @@ public func delayText(_ delay: Delay) -> String {
 }
 
 /// Formats a number of millionths as an exact decimal, such as `0.5`, `2` or `0.000001`.
-public func decimalText(ppm: Int) -> String {
-  let (whole, millionths) = ppm.quotientAndRemainder(dividingBy: 1_000_000)
-  guard millionths != 0 else { return String(whole) }
-  var decimals = String(millionths + 1_000_000).dropFirst()
-  while decimals.hasSuffix("0") { decimals.removeLast() }
-  return "\(whole).\(decimals)"
-}
+public func decimalText(ppm: Int) -> String { fixedPointText(ppm, scale: 1_000_000) }
 
 /// Formats a number with a decimal point and no exponent, such as `0.5`, `2.0` or `0.000001`. The result
 /// parses back to the same value.

@@ -99,11 +99,20 @@ extension LessonReader {
       let column = location.column + text.count - action.count
       guard let message = pauseSentence(action, at: SourceLocation(location.line, column)) else { continue }
       if let condition {
+        rejectOtherRuns(in: condition, of: "watch", at: start)
         watches.append((location.line, Watch(label: label, condition: condition, sentence: message)))
       }
     }
     if statements(fence).isEmpty { report(fence.line, 1, "a watch needs a line") }
     return watches
+  }
+
+  /// Reports a condition that queries other runs. Watches are evaluated after every event and hints in every
+  /// frame, which is too often to replay a run.
+  private mutating func rejectOtherRuns(
+    in condition: CheckedCondition, of fenceName: String, at location: SourceLocation
+  ) {
+    if condition.asksRuns { report(location, "a \(fenceName) can't query other runs with in_run or runs") }
   }
 
   private mutating func pauseSentence(_ text: String, at location: SourceLocation) -> String? {
@@ -201,6 +210,7 @@ extension LessonReader {
         }
         hasCondition = true
         hints.condition = condition(rest, at: start)
+        if let condition = hints.condition { rejectOtherRuns(in: condition, of: "hint", at: start) }
         continue
       }
       let digits = text.prefix { $0.isASCII && $0.isNumber }

@@ -70,7 +70,7 @@ package struct FenceKind: Sendable {
         + "runs the clock as soon as the page opens."),
     FenceKind(
       "await", "await", ["condition", "timeout 60s -> step-id"],
-      "Waits until the condition holds, or jumps to another step on timeout."),
+      "Waits until the condition holds. After the timeout, in simulated time, Enter leads to that step."),
     FenceKind(
       "goal", "goal ID", ["label: condition", "impossible under: set rule majority"],
       "What the learner has to achieve. Each line is shown with its label, and all must hold at once. "

@@ -268,7 +268,7 @@ package struct Allowed: Equatable, Sendable {
 
 /// An `await` fence, which blocks the page until a condition holds.
 package struct Await: Equatable, Sendable {
-  /// How long to wait, and the id of the step to jump to after that.
+  /// How long to wait in simulated time, and the id of the step to jump to after that.
   package struct Timeout: Equatable, Sendable {
     package var after: Duration
     package var step: String

@@ -231,10 +231,15 @@ package struct LessonRun: Sendable {
     open(page: pages.indices.first(where: endsStep) ?? pages.count - 1, in: &session)
   }
 
-  /// Returns the target of the first branch whose condition holds, or else the id of the following step.
+  /// Returns the id of the next step: the target of an expired timeout, or of the first branch whose
+  /// condition holds, or else the following step.
   private func nextStep(in session: Session) -> String? {
+    if let id = pageState.timeoutStep { return id }
     let state = evidenceWithGoals
-    let branch = step.branches.first { Evaluator($0.condition).holds(in: session.world, evidence: state) }
+    let bookmarks = BookmarkedRuns(runs: session.bookmarks)
+    let branch = step.branches.first {
+      Evaluator($0.condition).holds(in: session.world, evidence: state, runs: bookmarks)
+    }
     return branch?.step ?? lesson.steps.dropFirst(stepIndex + 1).first?.id
   }
 
@@ -263,7 +268,7 @@ package struct LessonRun: Sendable {
 
   /// Saves the learner's run, if the page has one, before moving to another page.
   private mutating func leavePage(_ session: inout Session) {
-    if stage == .done { tasks.skipped.remove(position) }
+    if stage == .done, pageState.timeoutStep == nil { tasks.skipped.remove(position) }
     guard goal != nil || page.task == .act, page.allowed?.reset != nil else { return }
     // Reaching the goal already saved the run, but on a settings-only page it may have changed since.
     guard stage == .open || page.allowed?.holdsTime == true, !session.branches.commands.isEmpty else {
@@ -399,11 +404,26 @@ package struct LessonRun: Sendable {
       completeTask()
     case .await(let wait):
       let isSatisfied = Evaluator(wait.condition).holds(in: session.world, evidence: state, runs: bookmarks)
-      if isSatisfied { pageState.stage = .done }
+      if isSatisfied {
+        pageState.stage = .done
+      } else if let timeout = wait.timeout {
+        apply(timeout, at: session.now)
+      }
     case .run, .contrast:
       if let end = runEnd, session.now >= end || isTooLong(session) { finishRun(in: &session) }
     default: break
     }
+  }
+
+  /// Ends the page's wait if its time is up. That counts as a skip, since the awaited event never happened.
+  private mutating func apply(_ timeout: Await.Timeout, at now: Instant) {
+    // Rewinding or restarting can move the playhead to before the wait began.
+    let start = min(pageState.waitStart ?? now, now)
+    pageState.waitStart = start
+    guard now - start >= timeout.after else { return }
+    pageState.stage = .done
+    pageState.timeoutStep = timeout.step
+    _ = skipTask()
   }
 
   /// Marks the page's goal, run or replay as done, and scores the predictions that were waiting for it.

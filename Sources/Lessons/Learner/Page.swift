@@ -205,7 +205,7 @@ extension Lesson {
   /// Returns the names of the runs that are needed to start the lesson at a step.
   ///
   /// These are the last run before the step, plus any run that a later page replays, queries in a goal,
-  /// quotes in its prose or lists in the table of runs.
+  /// wait or branch, quotes in its prose or lists in the table of runs.
   func runs(neededFrom step: Int) -> [String] {
     let earlierPages = steps[..<step].flatMap(Page.pages)
     let remainingPages = steps[step...].flatMap(Page.pages)
@@ -217,9 +217,11 @@ extension Lesson {
       return switch page.task {
       case .contrast(let contrast): quotedRuns + [contrast.original]
       case .goal(let goal, _): quotedRuns + goal.parts.flatMap(\.condition.runs)
+      case .await(let wait): quotedRuns + wait.condition.runs
       default: quotedRuns
       }
     }
+    names += steps[step...].flatMap(\.branches).flatMap(\.condition.runs)
     if let latestRun = earlierPages.last(where: { $0.runName != nil })?.runName { names.append(latestRun) }
     // A replay depends on its original run.
     for page in earlierPages.reversed() {

@@ -36,6 +36,10 @@ struct PageState: Sendable {
   var hasChangedRun = false
   /// The message of the watch that last paused the run, and when it fired.
   var alert: (sentence: String, time: Instant)?
+  /// The simulated time from which an `await` counts its timeout.
+  var waitStart: Instant?
+  /// The id of the step that comes next because the page's `await` timed out.
+  var timeoutStep: String?
   var liveValues = LiveValues()
 
   /// Creates the state of a page whose task is open.

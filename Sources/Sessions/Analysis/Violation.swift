@@ -106,13 +106,7 @@ extension Bounds {
 
 extension Duration {
   /// The exact duration in seconds, in script syntax, such as `5.2s`.
-  package var inSeconds: String {
-    let (wholeSeconds, remainder) = inMicroseconds.quotientAndRemainder(dividingBy: 1_000_000)
-    guard remainder != 0 else { return "\(wholeSeconds)s" }
-    var decimals = String(remainder + 1_000_000).dropFirst()
-    while decimals.hasSuffix("0") { decimals.removeLast() }
-    return "\(wholeSeconds).\(decimals)s"
-  }
+  package var inSeconds: String { fixedPointText(inMicroseconds, scale: 1_000_000) + "s" }
 }
 
 extension World {

@@ -66,10 +66,10 @@ import Wording
     let script = """
       1s op ana book 12A
       2s op ana cancel 12A
-      2005ms duplicate paris>dublin cancel#1
-      2010ms hold paris>dublin cancel#1 copy 1
+      2005ms duplicate paris>dublin refund#1
+      2010ms hold paris>dublin refund#1 copy 1
       3s op ben book 12A
-      4s release paris>dublin cancel#1 copy 1
+      4s release paris>dublin refund#1 copy 1
       """
     let world = try world(script)
     #expect(world.history.map(\.status) == [.ok, .ok, .ok], "\(world.story)")

@@ -147,21 +147,6 @@ struct ServiceRegistry: System {
       case request(Int), response(Int)
       case heartbeat(Status, version: Int), ack(upgrade: Bool)
       case fetch, list([NodeID])
-
-      // Numbered by hand: the default would put `list` before `fetch`, and so change every chaos seed
-      // that cuts one of them.
-      static var kinds: [String] { ["request", "response", "heartbeat", "ack", "fetch", "list"] }
-
-      var kind: Int {
-        switch self {
-        case .request: 0
-        case .response: 1
-        case .heartbeat: 2
-        case .ack: 3
-        case .fetch: 4
-        case .list: 5
-        }
-      }
     }
 
     enum Timer: Hashable, NamedKinds {
