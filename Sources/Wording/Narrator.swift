@@ -33,6 +33,9 @@ package struct Narrator: Sendable {
   /// The maximum number of sentences per call. Longer output is truncated in the middle.
   static let most = 80
 
+  /// Whether the previous call's last sentence was about the run's latest event, and no other.
+  package private(set) var endedWithLatestEvent = false
+
   package init() {}
 
   /// Returns whether `world` is the same run as in the previous call, at the same or a later moment.
@@ -111,6 +114,7 @@ package struct Narrator: Sendable {
   package mutating func tell(
     _ world: any World, fog: NodeID?, folding: Bool, withoutCommand: Bool
   ) -> [String] {
+    endedWithLatestEvent = false
     guard isContinued(in: world) else {
       skip(to: world)
       return []
@@ -135,6 +139,7 @@ package struct Narrator: Sendable {
         sentences.removeLast()
       } else {
         broadcast = Sent(record)
+        endedWithLatestEvent = count == world.traceCount
       }
       sentences.append(broadcast?.sentence(in: world.roster) ?? Self.sentence(record, in: world.roster))
     }

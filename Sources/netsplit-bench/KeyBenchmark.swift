@@ -24,8 +24,8 @@ struct KeyBenchmark: ParsableCommand {
   }
 
   private static let size = Size(120, 36)
-  /// Actions that quit, suspend or repaint, which need a real terminal.
-  private static let skippedActions: [Action] = [.leaveAtOnce, .suspend, .repaint]
+  /// The keys that quit, suspend or repaint, which need a real terminal.
+  private static let skippedKeys: [Key] = [.control("c"), .control("z"), .control("l")]
 
   private static let lines = [
     "find no such text", "why", "bookmark a", "replay a as b with set rule majority", "compare a b",
@@ -52,8 +52,8 @@ struct KeyBenchmark: ParsableCommand {
       var focusedApp = app
       Self.type("view \(panel.rawValue)", into: &focusedApp)
       Self.type("focus \(panel.rawValue)", into: &focusedApp)
-      for row in CommandTable.rows where row.panel == nil || row.panel == panel {
-        guard let key = row.keys.first, !Self.skippedActions.contains(row.action) else { continue }
+      for binding in CommandTable.bindings where binding.panel == nil || binding.panel == panel {
+        guard let key = binding.keys.first, !Self.skippedKeys.contains(key) else { continue }
         timings.append(Self.measure("\(panel.rawValue) \(key)", focusedApp) { _ = $0.update(key) })
       }
     }

@@ -16,7 +16,7 @@ import Testing
   @Test func `the footer offers to submit once an option is picked`() throws {
     let pages = try KeysOnPagesTests.pages("01-networks-and-messages/01-what-is-a-distributed-system")
     var play = try #require(pages.first { $0.lesson?.isQuestionOpen == true })
-    let optionCount = try #require(play.optionCount)
+    let optionCount = try #require(play.lesson?.optionCount)
     func offersSubmit() -> Bool { Self.footer(play).contains { $0.hasPrefix("enter") } }
     #expect(Self.footer(play).contains("1-\(optionCount) answer") && !offersSubmit())
     _ = play.update(.enter)

@@ -53,7 +53,9 @@ import Testing
   /// Generates at least `count` random inputs: mostly bound keys, mixed with typed commands, pastes, mouse
   /// events and resizes to arbitrary sizes.
   static func keys(_ count: Int, _ random: inout Splitmix) -> [Key] {
-    let boundKeys = CommandTable.rows.flatMap(\.keys).filter { $0 != .control("c") && $0 != .control("z") }
+    let boundKeys = CommandTable.bindings.flatMap(\.keys).filter {
+      $0 != .control("c") && $0 != .control("z")
+    }
     var keys: [Key] = []
     var size = Size(80, 24)
     while keys.count < count {

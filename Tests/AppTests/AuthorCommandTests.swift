@@ -45,16 +45,16 @@ import Wording
   @Test func `why lists a goal's parts, and Enter jumps to the most recent change`() throws {
     var app = try split()
     type("why g1", &app)
-    guard case .choice(let choice) = try play(app).overlay else {
+    guard case .picker(let picker) = try play(app).overlay else {
       Issue.record("the list of parts didn't open")
       return
     }
-    #expect(choice.title == "why g1: 2 of 3 hold now")
+    #expect(picker.title == "why g1: 2 of 3 hold now")
     let labels = try goalLabels()
-    #expect(choice.rows[0].title == "■ \(labels[0])")
-    #expect(choice.rows[0].detail.hasPrefix("since 4."), "\(choice.rows[0].detail)")
-    #expect(choice.rows[1].detail.hasPrefix("since 6."))
-    #expect(choice.rows[2].detail == "not yet" && choice.selected == 1)
+    #expect(picker.rows[0].title == "■ \(labels[0])")
+    #expect(picker.rows[0].detail.hasPrefix("since 4."), "\(picker.rows[0].detail)")
+    #expect(picker.rows[1].detail.hasPrefix("since 6."))
+    #expect(picker.rows[2].detail == "not yet" && picker.selectedIndex == 1)
     let traceCount = try play(app).world.traceCount
     _ = app.update(.enter)
     let afterJump = try play(app)

@@ -36,10 +36,10 @@ import Testing
   @Test func `one playhead moves both runs, and neither can be changed`() throws {
     var play = try Self.scene(Size(100, 30))
     let originalCommands = play.session.branches.commands
-    let divergence = try #require(play.comparing?.runs.first?.instant)
+    let divergence = try #require(play.player.mode.comparison?.runs.first?.instant)
     for (line, microseconds) in [("seek start", Int64(0)), ("seek 3s", 3_000_000), ("seek +1s", 4_000_000)] {
       _ = play.run(line: line)
-      let runs = try #require(play.comparing?.runs)
+      let runs = try #require(play.player.mode.comparison?.runs)
       #expect(
         [runs.now, runs.left.now, runs.right.now].allSatisfy { $0.microseconds == microseconds }, "\(line)")
     }
@@ -47,20 +47,20 @@ import Testing
     var stops: Set<Instant> = []
     for _ in 0..<20 {
       _ = play.update(.character("]"))
-      stops.insert(play.comparing?.runs.now ?? .zero)
+      stops.insert(play.player.mode.comparison?.runs.now ?? .zero)
     }
     #expect(stops.contains(divergence))
     for key in ["c", "p", "P", "z", "0", "b", "R", "V", "t", "i"] {
       _ = play.update(try #require(Key(key)))
       #expect(play.status.contains("comparing: press Esc first"), "\(key): \(play.status)")
-      #expect(play.overlay == nil && play.painting == nil)
+      #expect(play.overlay == nil)
     }
     _ = play.run(line: "crash n1")
     #expect(
       play.status.contains("comparing: press Esc first") && play.session.branches.commands == originalCommands
     )
     _ = play.update(.escape)
-    #expect(play.comparing == nil && play.status == "Back in the run majority.")
+    #expect(play.player.mode.comparison == nil && play.status == "Back in the run majority.")
   }
 
   @Test func `playback pauses where the runs diverge`() throws {
@@ -68,24 +68,28 @@ import Testing
     _ = play.run(line: "seek start")
     _ = play.run(line: "speed 1")
     _ = play.run(line: "play")
-    for _ in 0..<200 where play.isPlaying { play.tick(.milliseconds(33)) }
-    #expect(play.comparing?.runs.now == play.comparing?.runs.first?.instant && !play.isPlaying)
+    for _ in 0..<200 where play.player.isPlaying { play.tick(.milliseconds(33)) }
+    #expect(
+      play.player.mode.comparison?.runs.now == play.player.mode.comparison?.runs.first?.instant
+        && !play.player.isPlaying)
   }
 
   @Test func `an unknown run is rejected, and run names are completed`() throws {
     var play = try Self.scene(Size(100, 30))
     _ = play.run(line: "compare off")
     _ = play.run(line: "compare alone majorty")
-    #expect(play.comparing == nil && play.status.contains("No run \"majorty\""), "\(play.status)")
+    #expect(
+      play.player.mode.comparison == nil && play.status.contains("No run \"majorty\""), "\(play.status)")
     #expect(Prompt("compare al").completions(in: play) == ["alone"])
     #expect(Prompt("compare alone m").completions(in: play) == ["majority"])
-    #expect(try ViewCommand.parse("compare alone majority") == .compare("alone", "majority"))
-    #expect(try ViewCommand.parse("compare off") == .compareOff)
+    #expect(
+      try CommandParser.parseNamed("compare alone majority") as? CompareCommand == .runs("alone", "majority"))
+    #expect(try CommandParser.parseNamed("compare off") as? CompareCommand == .off)
   }
 
   @Test(.long) func `the pane never draws outside its rectangle`() throws {
     let play = try Self.scene(Size(100, 30))
-    let pane = try #require(play.comparePane(Theme()))
+    let pane = try #require(play.player.mode.comparison?.pane(lesson: play.lesson, theme: Theme()))
     let widths = [0, 1, 2, 3, 5, 8, 13, 20, 31, 40]
     let sizes = widths.flatMap { width in (0...12).map { Size(width, $0) } } + [Size(80, 9), Size(79, 33)]
     for size in sizes {

@@ -64,11 +64,11 @@ import Testing
   @Test func `manual scheduling is offered in the settings picker and by completion`() throws {
     var play = try Play.free("ping-stream")
     try SpaceTimeTests.press("a", &play)
-    guard case .choice(let choice) = play.overlay else {
+    guard case .picker(let picker) = play.overlay else {
       Issue.record("the picker didn't open")
       return
     }
-    #expect(choice.rows.map(\.line).contains("set scheduling manual"))
+    #expect(picker.rows.map(play.line).contains("set scheduling manual"))
     #expect(Prompt("set sch").completions(in: play) == ["scheduling"])
     #expect(Prompt("set scheduling m").completions(in: play) == ["manual"])
   }

@@ -43,7 +43,7 @@ import Testing
   {
     var play = try play()
     _ = play.run(line: selectCommand)
-    #expect(play.filledIn(line) == expectedLine)
+    #expect(CommandParser(play).insertingSelection(into: line) == expectedLine)
   }
 
   @Test func `K selects the next link, and says whether it's cut and how to restore it`() throws {
@@ -70,7 +70,7 @@ import Testing
       Issue.record("no prompt is open")
       return
     }
-    #expect(prompt.text == "clog n1>n3 for 3x" && prompt.problem?.column == 16)
+    #expect(prompt.text == "clog n1>n3 for 3x" && prompt.error?.column == 16)
   }
 
   @Test func `every argument of a fault command is completed in its position`() throws {

@@ -37,7 +37,7 @@ import Wording
     var play = play
     play.size = size
     var canvas = Canvas(size)
-    play.draw(on: &canvas, theme: Theme())
+    PlayScreen(play, theme: Theme()).draw(on: &canvas)
     return canvas
   }
 
@@ -109,7 +109,7 @@ import Wording
 
   @Test func `stepping stops only at the node's own events`() throws {
     var play = try Self.play("heartbeat-failover", alone: "n3", at: 2345, then: [])
-    let id = try #require(play.viewpoint)
+    let id = try #require(play.player.viewpoint)
     var times: [Instant] = []
     for key: Unicode.Scalar in [".", ".", ",", ",", ","] {
       _ = play.update(.character(key))

@@ -25,7 +25,19 @@ extension Play {
   /// Draws the whole screen.
   func drawn(_ theme: Theme = Theme()) -> Canvas {
     var canvas = Canvas(size)
-    draw(on: &canvas, theme: theme)
+    PlayScreen(self, theme: theme).draw(on: &canvas)
     return canvas
   }
+
+  var footer: [Footer.Item] { Footer(self).items }
+
+  /// Returns the command line that a picker's row runs, or the text that it puts in the prompt.
+  func line(of row: Picker.Row) -> String {
+    (row.command as? OpenPromptCommand)?.text ?? row.command.line(in: self) ?? ""
+  }
+}
+
+extension NamedCommand {
+  /// Returns whether parsing the command's text gives the same command.
+  func roundTrips() throws -> Bool { try CommandParser.parseNamed(text) as? Self == self }
 }

@@ -44,10 +44,10 @@ import Testing
           go(attempt, in: &play)
           guard play.lesson?.stage == .open else { continue }
           let commands = takeHint(&play)
+          let steps = "after \(attempt): \(commands), then :play"
           #expect(
             !isCommand || play.lesson?.stage == .done,
-            "\(path), goal \(goal.id ?? "?"), after \(attempt): \(commands), then :play; \(open(play)) not reached"
-          )
+            "\(path), goal \(goal.id ?? "?"), \(steps); \(open(play)) not reached")
         }
         // Move on, skipping the goal if it wasn't reached.
         for _ in 0..<2 where play.lesson?.page == page { _ = play.run(line: "next") }

@@ -72,7 +72,7 @@ import Wording
       // Leave the last two operations pending when the run ends.
       if number == 22 { _ = play.run(line: "partition n1 n2 n3 | west east") }
       _ = play.run(line: "op \(client) \(number % 3 == 0 ? "read cart" : "write cart book\(number)")")
-      play.session.advance(by: .milliseconds(100))
+      play.player.session.advance(by: .milliseconds(100))
     }
     var session = play.session
     var checks = HistoryChecks()

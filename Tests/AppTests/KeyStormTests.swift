@@ -64,7 +64,7 @@ import Testing
     let nodeCountCommands = play.world.parameters.filter(\.isNodeCount).map {
       ":set \($0.name) \($0.limits?.lowerBound ?? 1)"
     }
-    let boundKeys = CommandTable.rows.flatMap(\.keys).map(\.description)
+    let boundKeys = CommandTable.bindings.flatMap(\.keys).map(\.description)
     return pick(4, from: moves) + pick(1, from: shrinkers + nodeCountCommands) + pick(3, from: moves)
       + pick(isSweep ? 8 : 2, from: boundKeys)
   }
@@ -76,7 +76,7 @@ import Testing
     } else {
       try #require(input.hasPrefix(":"))
       // Close any dialog before typing, as a user would.
-      if play.overlay != nil || play.painting != nil { _ = play.update(.escape) }
+      if play.overlay != nil { _ = play.update(.escape) }
       _ = play.run(line: String(input.dropFirst()))
     }
     play.tick(.milliseconds(30))

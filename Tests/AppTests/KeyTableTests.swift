@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Foundation
 import Lessons
@@ -15,30 +16,31 @@ import Testing
   @Test func `no two rows share a key for the same panel`() {
     let panels: [PanelID?] = [nil] + PanelID.allCases
     for panel in panels {
-      let keys = CommandTable.rows.filter { $0.panel == panel }.flatMap(\.keys)
+      let keys = CommandTable.bindings.filter { $0.panel == panel }.flatMap(\.keys)
       #expect(keys.count == Set(keys).count, "\(panel.map(\.rawValue) ?? "everywhere")")
     }
-    for row in CommandTable.rows where row.action != .digit(1) {
+    for row in CommandTable.bindings {
       for key in row.keys {
-        #expect(CommandTable.action(for: key, in: row.panel ?? .diagram) == row.action, "\(key)")
+        let found = CommandTable.binding(for: key, in: row.panel ?? .diagram)
+        #expect(found?.keys == row.keys && found?.panel == row.panel && found?.help == row.help, "\(key)")
       }
     }
   }
 
   @Test func `every row has a title and a key or command, and its key names round-trip`() {
-    for row in CommandTable.rows {
-      #expect(!row.title.isEmpty && !(row.keys.isEmpty && row.command.isEmpty), "\(row.action)")
+    for row in CommandTable.bindings {
+      #expect(!row.help.isEmpty && !(row.keys.isEmpty && row.example.isEmpty), "\(row.keys)")
       for key in row.keys { #expect(Key(key.description) == key) }
     }
   }
 
   @Test func `every command has a row with help`() {
     let documentedNames = Set(
-      CommandTable.rows.compactMap { $0.command.split(separator: " ").first.map(String.init) })
-    for name in CommandText.names + ViewCommand.names {
+      CommandTable.bindings.compactMap { $0.example.split(separator: " ").first.map(String.init) })
+    for name in CommandText.names + CommandTable.names {
       #expect(documentedNames.contains(name), ":\(name) has no row in the table")
     }
-    let words = CommandTable.rows.map { $0.command.split(separator: " ").map(String.init) }
+    let words = CommandTable.bindings.map { $0.example.split(separator: " ").map(String.init) }
     let settings = Set(words.filter { $0.first == "set" }.map { $0[1] })
     for name in Setting.names { #expect(settings.contains(name), ":set \(name) has no row in the table") }
   }
@@ -65,10 +67,10 @@ import Testing
   private static let fitting = CommandText(
     roster: Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "user", near: "n1")]))
 
-  @Test(arguments: CommandTable.rows.map(\.command).filter { !$0.isEmpty })
+  @Test(arguments: CommandTable.bindings.map(\.example).filter { !$0.isEmpty })
   func `every row's example command parses`(_ line: String) throws {
-    if let command = try ViewCommand.parse(line) {
-      #expect(try ViewCommand.parse(command.text) == command)
+    if let command = try CommandParser.parseNamed(line) {
+      #expect(try command.roundTrips())
     } else {
       let command = try Self.fitting.parse(line)
       #expect(try Self.fitting.parse(Self.fitting.print(command)) == command)
@@ -86,9 +88,9 @@ import Testing
     "label concurrent", "label n1 3 n2 5 before", "answer 2",
   ])
   func `view commands round-trip through their text`(_ line: String) throws {
-    let command = try #require(try ViewCommand.parse(line))
+    let command = try #require(try CommandParser.parseNamed(line))
     #expect(command.text == line)
-    #expect(try ViewCommand.parse(command.text) == command)
+    #expect(try command.roundTrips())
   }
 
   @Test(arguments: [
@@ -98,7 +100,7 @@ import Testing
     "label n1 3 n2 5 beside", "label n1 before", "label n1 0 n2 5 before",
   ])
   func `an invalid view command is rejected with a column`(_ line: String) throws {
-    let problem = #expect(throws: Diagnostic.self) { try ViewCommand.parse(line) }
+    let problem = #expect(throws: Diagnostic.self) { try CommandParser.parseNamed(line) }
     #expect((1...line.count + 2).contains(problem?.column ?? 0))
   }
 
@@ -115,25 +117,41 @@ import Testing
     #expect(keyNames.count >= 10)
     for name in keyNames {
       let key = try #require(Key(name), "README names the key \(name)")
-      #expect(CommandTable.action(for: key, in: .diagram) != nil, "README names the key \(name)")
+      #expect(CommandTable.binding(for: key, in: .diagram) != nil, "README names the key \(name)")
     }
   }
 
   /// Lessons and habits depend on these keys, so rebinding one has to be a deliberate change.
   @Test func `the main keys keep their meanings`() throws {
-    let bindings: [String: Action] = [
-      "space": .playOrPause, ".": .view(.step), ",": .view(.stepBack), "+": .faster, "-": .slower,
-      "g": .view(.seek(.start)), "G": .view(.seek(.end)), "0": .view(.reset(.step)), "z": .view(.undo),
-      "ctrl-r": .view(.redo), "h": .move(.left), "j": .move(.down), "k": .move(.up), "l": .move(.right),
-      "tab": .nextPanel, "m": .nextMessage, "K": .nextLink, "c": .crashOrRestart, "C": .wipe,
-      "f": .freezeOrThaw, "w": .slowNode, "J": .clock, "p": .paint, "P": .heal, "x": .cutOrMend,
-      "s": .slowLink, "d": .drop, "u": .duplicate, "o": .holdOrRelease, "i": .operation, "a": .dial,
-      "t": .spaceTime, "v": .nextView, "e": .allEvents, "/": .find, "y": .why, "V": .fog, "b": .bookmark,
-      "R": .replay, "enter": .confirm, "backspace": .back, "H": .view(.hint), "L": .view(.lessons),
-      ":": .prompt, "?": .view(.help), "esc": .close, "q": .leave, "ctrl-c": .leaveAtOnce,
+    let examples = [
+      "space": "play", ".": "step", ",": "step back", "+": "speed 1/4", "-": "speed 1/10", "g": "seek start",
+      "G": "seek end", "0": "reset step", "z": "undo", "ctrl-r": "redo", "tab": "focus lesson",
+      "m": "select message", "K": "select n1>n2", "c": "crash n2", "C": "crash n2 wipe", "f": "freeze n2",
+      "w": "slow n2 10", "J": "clock n2 +400ms drift 50ppm", "p": "partition n1 n2 | n3", "P": "heal",
+      "x": "cut n1>n2", "s": "link n1-n2 200ms", "d": "drop n1>n2 replicate#1",
+      "u": "duplicate n1>n2 replicate#1", "o": "hold n1>n2 replicate#1", "i": "op user write x 2",
+      "a": "set rule majority", "t": "view space-time", "v": "view cluster", "e": "focus events",
+      "/": "find vote", "y": "why", "V": "node-view n3", "b": "bookmark alone",
+      "R": "replay alone as majority with set rule majority", "enter": "next", "backspace": "previous",
+      "H": "hint", "L": "lessons", "?": "help", "ctrl-c": "quit",
     ]
-    for (name, action) in bindings {
-      #expect(CommandTable.action(for: try #require(Key(name)), in: .diagram) == action, "\(name)")
+    func binding(_ name: String) throws -> Binding {
+      try #require(Key(name).flatMap { CommandTable.binding(for: $0, in: .diagram) }, "\(name)")
+    }
+    for (name, example) in examples { #expect(try binding(name).example == example, "\(name)") }
+    let play = try Play.free("ping-stream")
+    for (name, move) in ["h": Move.left, "j": .down, "k": .up, "l": .right] {
+      #expect(try (binding(name).command(play) as? MoveCommand)?.move == move, "\(name)")
+    }
+    #expect(try (binding(":").command(play) as? OpenPromptCommand)?.text == "")
+    #expect(try (binding("esc").command(play) as? CloseCommand)?.mayLeave == false)
+    #expect(try (binding("q").command(play) as? CloseCommand)?.mayLeave == true)
+  }
+
+  @Test func `every command that a lesson can name is defined`() {
+    for verb in ViewVerb.allCases {
+      let name = String(verb.rawValue.prefix { $0 != " " })
+      #expect(CommandTable.namedCommands[name] != nil, "\(verb)")
     }
   }
 
@@ -151,7 +169,7 @@ import Testing
     #expect(keyNames.count >= 10)
     for name in keyNames {
       let key = try #require(Key(name), "the key \(name)")
-      let panels = PanelID.allCases.filter { CommandTable.action(for: key, in: $0) != nil }
+      let panels = PanelID.allCases.filter { CommandTable.binding(for: key, in: $0) != nil }
       #expect(!panels.isEmpty, "\(name) isn't bound in any panel")
     }
   }
@@ -167,7 +185,8 @@ import Testing
   static let others: [Key] = [.home, .end, .delete, .f(5), .f(12), .control("x"), .character("E")]
 
   static var keys: [Key] {
-    CommandTable.rows.flatMap(\.keys) + (1...9).map { Key.character(Unicode.Scalar(UInt8(ascii: "0") + $0)) }
+    CommandTable.bindings.flatMap(\.keys)
+      + (1...9).map { Key.character(Unicode.Scalar(UInt8(ascii: "0") + $0)) }
       + others
   }
 
@@ -217,22 +236,22 @@ import Testing
     var play = play
     play.status = ""
     var canvas = Canvas(size)
-    play.draw(on: &canvas, theme: Theme())
+    PlayScreen(play, theme: Theme()).draw(on: &canvas)
     return canvas
   }
 
   @Test(.long, arguments: lessons)
   func `the footer shows no key that would be refused`(_ path: String) throws {
     for page in try Self.pages(path) {
-      for (key, label) in Play(page.session, isReplay: true).footer where !key.hasPrefix("1-") {
-        let action = try #require(Key(key).flatMap { CommandTable.action(for: $0, in: .diagram) })
-        let recording = Play(page.session, isReplay: true)
-        #expect(recording.reason(against: action) == nil, "\(key) \(label) in a recording")
+      for (key, label) in Play(page.session, mode: .replay(mismatch: nil)).footer where !key.hasPrefix("1-") {
+        let binding = try #require(Key(key).flatMap { CommandTable.binding(for: $0, in: .diagram) })
+        let recording = Play(page.session, mode: .replay(mismatch: nil))
+        #expect(binding.refusal(in: recording) == nil, "\(key) \(label) in a recording")
       }
       for (key, label) in page.footer where !key.hasPrefix("1-") {
-        let action = try #require(
-          Key(key).flatMap { CommandTable.action(for: $0, in: page.workspace.focus) }, "\(key) \(label)")
-        #expect(page.reason(against: action) == nil, "\(key) \(label)")
+        let binding = try #require(
+          Key(key).flatMap { CommandTable.binding(for: $0, in: page.workspace.focus) }, "\(key) \(label)")
+        #expect(binding.refusal(in: page) == nil, "\(key) \(label)")
         var play = page
         play.status = ""
         _ = play.update(Key(key)!)
@@ -250,7 +269,7 @@ import Testing
     try session.submit(try session.text.parse("crash n1"))
     _ = session.takeLines()
     for key in Self.keys {
-      var play = Play(session, isReplay: true)
+      var play = Play(session, mode: .replay(mismatch: nil))
       for key in [key, .enter, .character("1"), .enter] { _ = play.update(key) }
       #expect(play.session.branches.commands == session.branches.commands, "\(key)")
       #expect(play.session.name == session.name && play.session.bookmarks.isEmpty, "\(key)")

@@ -89,12 +89,12 @@ import Testing
     let path = "02-time-and-ordering/08-clock-skew"
     var play = try LessonPagesTests.play(path, step: "predict") { $0.isQuestionOpen }
     Self.press(" ", &play)
-    #expect(!play.isPlaying && play.status == "Nothing to play yet. Make your prediction first.")
+    #expect(!play.player.isPlaying && play.status == "Nothing to play yet. Make your prediction first.")
     Self.press("3", &play)
     _ = play.update(.enter)
     #expect(Self.footer(play).first == "space play", "the page with the run opens automatically")
     Self.press(" ", &play)
-    #expect(play.isPlaying, "\(play.status)")
+    #expect(play.player.isPlaying, "\(play.status)")
     #expect(play.lesson?.step.id == "see" && play.session.name == "skewed")
   }
 
@@ -141,10 +141,10 @@ import Testing
     Self.press("p1", &play)
     #expect(play.status.hasPrefix("Moved n1 across along with west."), "\(play.status)")
     Self.press("4", &play)
-    #expect(play.painting?.sides[NodeID(3)] == 0 && play.status.hasPrefix("Moved west back."))
+    #expect(play.overlay?.partitionEditor?.sides[NodeID(3)] == 0 && play.status.hasPrefix("Moved west back."))
     Self.press("4", &play)
     let screen = Golden.text(play.drawn())
-    #expect(play.painting?.sides[NodeID(3)] == 1 && !screen.contains("side …"), "\(screen)")
+    #expect(play.overlay?.partitionEditor?.sides[NodeID(3)] == 1 && !screen.contains("side …"), "\(screen)")
   }
 
   // MARK: Time
@@ -155,7 +155,7 @@ import Testing
     func playUntilPaused() -> Int {
       Self.press(" ", &play)
       var frames = 0
-      while play.isPlaying, frames < 30 * 60 {
+      while play.player.isPlaying, frames < 30 * 60 {
         play.tick(.milliseconds(33))
         frames += 1
       }

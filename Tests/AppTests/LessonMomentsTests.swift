@@ -142,7 +142,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
     }
     advance(to: target)
     #expect(play.session.now == target, "\(testDescription): the run ends at \(play.session.now)")
-    while play.isReading { play.refreshPanels() }
+    while play.isLoadingPanels { play.refreshPanels() }
   }
 }
 

@@ -42,7 +42,7 @@ import Wording
     #expect(play.status.contains("skipped") && play.lesson?.scored == [])
     _ = play.run(line: "previous")
     _ = play.update(.character("R"))
-    #expect(play.lesson?.isContrast == true && play.isPlaying && play.session.name == "versions")
+    #expect(play.lesson?.isContrast == true && play.player.isPlaying && play.session.name == "versions")
     _ = play.run(line: "next")
     #expect(play.lesson?.scored.count == 1)
     _ = play.run(line: "next")
@@ -63,10 +63,10 @@ import Wording
 
   @Test func `Space after a prediction plays the replay that scores it`() throws {
     var play = try Self.play(Self.noGlobalNow, step: "rule") { $0.awaitsReplay }
-    #expect(play.lesson?.awaitsReplay == true && !play.isPlaying)
+    #expect(play.lesson?.awaitsReplay == true && !play.player.isPlaying)
     #expect(play.footer.first?.key == "R")
     _ = play.update(.character(" "))
-    #expect(play.lesson?.isContrast == true && play.isPlaying && play.session.name == "versions")
+    #expect(play.lesson?.isContrast == true && play.player.isPlaying && play.session.name == "versions")
   }
 
   @Test func `R on another page says whether the replay comes earlier or later`() throws {
@@ -85,15 +85,15 @@ import Wording
     let end = play.session.now
     for key in [Key.character(" "), .character(">"), .character("."), .character("G")] {
       _ = play.update(key)
-      #expect(play.session.now == end && !play.isPlaying, "\(key) at \(play.session.now)")
+      #expect(play.session.now == end && !play.player.isPlaying, "\(key) at \(play.session.now)")
     }
     #expect(play.run(line: "seek +1s").isEmpty && play.session.now == end)
     #expect(play.status == "This run ends here. Press Enter to continue, or < to rewind.")
     _ = play.run(line: "seek -1s")
     _ = play.update(.character(" "))
-    #expect(play.isPlaying)
+    #expect(play.player.isPlaying)
     play.tick(.seconds(600))
-    #expect(play.session.now == end && !play.isPlaying && play.status.hasPrefix("This run ends here"))
+    #expect(play.session.now == end && !play.player.isPlaying && play.status.hasPrefix("This run ends here"))
   }
 
   @Test func `0 clears the labels but keeps the run, and z restores them`() throws {
@@ -161,7 +161,7 @@ import Wording
   @Test func `nothing plays before the first prediction`() throws {
     var play = try Self.play(Self.noGlobalNow, step: "predict") { _ in true }
     _ = play.update(.character(" "))
-    #expect(!play.isPlaying && play.session.now == .zero)
+    #expect(!play.player.isPlaying && play.session.now == .zero)
   }
 
   @Test func `the results quoted in the prose don't change when the learner seeks backward`() throws {
@@ -183,11 +183,11 @@ import Wording
   @Test func `i offers requests only from nodes that can send them`() throws {
     var play = try Play.free("truetime")
     _ = play.run(line: "select X")
-    play.chooseOperation()
-    guard case .choice(let choice)? = play.overlay else {
+    play.perform(PickRequestCommand())
+    guard case .picker(let picker)? = play.overlay else {
       Issue.record("the picker didn't open")
       return
     }
-    #expect(!choice.rows.isEmpty && choice.rows.allSatisfy { $0.line.hasPrefix("op app ") })
+    #expect(!picker.rows.isEmpty && picker.rows.allSatisfy { play.line(of: $0).hasPrefix("op app ") })
   }
 }

@@ -118,9 +118,9 @@ import Wording
       ("row \(row)", TextScenes.help(Self.theme, selected: row))
     }
     expectApart(keys, Size(80, 24))
-    let options = ["a", "b", "c"].map { ChoicePane.Row($0, "") }
+    let options = ["a", "b", "c"].map { PickerPane.Row($0, "") }
     expectApart(
-      (0..<3).map { ("row \($0)", ChoicePane("Choose", options, selected: $0, theme: Self.theme)) })
+      (0..<3).map { ("row \($0)", PickerPane("Choose", options, selectedIndex: $0, theme: Self.theme)) })
     expectApart(
       (57..<61).map { (index: Int) in
         (

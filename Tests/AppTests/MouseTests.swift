@@ -95,7 +95,7 @@ import Wording
       Issue.record("\(String(describing: play.selection))")
       return
     }
-    #expect(name.kind == "heartbeat" && !play.isPlaying)
+    #expect(name.kind == "heartbeat" && !play.player.isPlaying)
     #expect(play.status.contains("d drops"), "\(play.status)")
   }
 
@@ -135,12 +135,12 @@ import Wording
     #expect(try play(app).world.eventCount == count - 1)
     _ = app.update(.character("i"))
     press(&app, .wheelDown, diagram)
-    guard case .choice(let choice) = try play(app).overlay else {
+    guard case .picker(let picker) = try play(app).overlay else {
       Issue.record("the picker didn't open")
       return
     }
-    #expect(choice.selected == 1)
-    press(&app, .press, try place(of: choice.rows[0].title, in: &app))
+    #expect(picker.selectedIndex == 1)
+    press(&app, .press, try place(of: picker.rows[0].title, in: &app))
     #expect(try play(app).world.operationCount == 1)
   }
 

@@ -34,7 +34,7 @@ import Testing
     let finalIndex = try #require(ids.firstIndex(of: FinalReview.lastLesson))
     for id in ids[finalIndex...] { _ = app.tracker.apply([.finish(id)]) }
     try app.open(lesson: ids[finalIndex - 1])
-    #expect(app.play?.following?.request == .openLesson("what-is-a-distributed-system", step: nil))
+    #expect(app.play?.nextLesson?.request == .openLesson("what-is-a-distributed-system", step: nil))
   }
 
   @Test func `quitting a lesson that wasn't opened from the menu selects it there`() throws {
@@ -48,6 +48,6 @@ import Testing
     var app = AppFlowTests.Home().app()
     let first = try #require(app.shelf.entries.first)
     try app.author(first.path)
-    #expect(app.play?.lesson != nil && app.play?.following == nil)
+    #expect(app.play?.lesson != nil && app.play?.nextLesson == nil)
   }
 }

@@ -8,20 +8,20 @@ import Testing
 /// The requests that `i` offers, and who sends them.
 @Suite struct OperationChoiceTests {
   private func rows(_ play: Play) throws -> [String] {
-    guard case .choice(let choice)? = play.overlay else {
+    guard case .picker(let picker)? = play.overlay else {
       Issue.record("the picker isn't open")
       return []
     }
-    return choice.rows.map(\.line)
+    return picker.rows.map(play.line)
   }
 
   @Test func `without clients, requests go to the selected node`() throws {
     var play = try Play.free("gossip-trio")
     _ = play.run(line: "select q")
-    play.chooseOperation()
+    play.perform(PickRequestCommand())
     #expect(try rows(play) == ["op q tell p", "op q tell r", "op q lock", "op q "])
     _ = play.run(line: "select p>q")
-    play.chooseOperation()
+    play.perform(PickRequestCommand())
     #expect(try rows(play).filter { $0.hasSuffix("lock") } == ["op p lock", "op q lock", "op r lock"])
   }
 
@@ -45,7 +45,7 @@ import Testing
   @Test func `with clients, requests come from a client regardless of the selection`() throws {
     var play = try Play.free("heartbeat-failover")
     _ = play.run(line: "select n3")
-    play.chooseOperation()
+    play.perform(PickRequestCommand())
     #expect(try rows(play).allSatisfy { $0.hasPrefix("op west ") || $0.hasPrefix("op east ") })
   }
 }

@@ -75,7 +75,7 @@ import Testing
     var app = try chat()
     for line in ["set bet nothing", "next"] { run(line, &app) }
     press("enter", &app)
-    #expect(app.play?.isPlaying == true)
+    #expect(app.play?.player.isPlaying == true)
     press("enter", &app)
     while app.isWorking { app.work() }
     #expect(app.play?.lesson?.step.id == "test-1" && app.play?.lesson?.stage == .done)

@@ -104,7 +104,7 @@ import Testing
     let theme = Theme(.dark, glyphs: level)
     let rect = try #require(play.layout[.chart])
     // Finish loading the data that didn't fit in one frame's time budget.
-    while play.isReading { play.refreshPanels() }
+    while play.isLoadingPanels { play.refreshPanels() }
     let before = play.drawn(theme)
     for _ in 0..<6 { _ = play.update(.left) }
     let after = play.drawn(theme)
@@ -169,9 +169,9 @@ import Testing
       return
     }
     let truetime = try Play.free("truetime")
-    let rows = truetime.paneRows(of: Help(.palette))
+    let rows = Help(.palette).rows(in: truetime)
     let requestRow = try #require(rows.first { $0.command.hasPrefix("op ") })
-    #expect(requestRow.isExample && requestRow.line.hasPrefix("e.g. :op "))
+    #expect(requestRow.isExample && requestRow.commandLabel.hasPrefix("e.g. :op "))
     let sender = requestRow.command.split(separator: " ")[1]
     #expect(truetime.roster.names.contains(String(sender)), "\(requestRow.command)")
   }
@@ -180,8 +180,8 @@ import Testing
     for system in ["heartbeat-failover", "queue-server", "truetime", "ping-stream"] {
       var play = try Play.free(system)
       _ = play.run(line: "seek 1s")
-      for row in play.paneRows(of: Help(.palette)) where !row.command.isEmpty && !row.isExample {
-        if try ViewCommand.parse(row.command) == nil {
+      for row in Help(.palette).rows(in: play) where !row.command.isEmpty && !row.isExample {
+        if try CommandParser.parseNamed(row.command) == nil {
           #expect(throws: Never.self, "\(row.command)") { try play.text.parse(row.command) }
         }
       }
@@ -191,12 +191,12 @@ import Testing
   @Test func `the key list has one heading per category, and none while filtered`() throws {
     var play = try Play.free("heartbeat-failover", Size(100, 60))
     _ = play.update(.character("?"))
-    let headings = play.paneRows(of: Help(.keys)).compactMap(\.heading)
+    let headings = Help(.keys).rows(in: play).compactMap(\.heading)
     #expect(headings.count == Set(headings).count && headings.contains("Breaking things"), "\(headings)")
     #expect(Golden.text(play.drawn()).contains("Selecting and moving"))
     var help = Help(.keys)
     help.filter = "crash"
-    #expect(play.paneRows(of: help).allSatisfy { $0.heading == nil })
+    #expect(help.rows(in: play).allSatisfy { $0.heading == nil })
   }
 
   @Test(arguments: ["?", "i", "a", "ctrl-p"])
@@ -264,21 +264,21 @@ import Testing
     for line in ["set ack at_once", "chaos 40"] { _ = play.run(line: line) }
     for _ in 0..<12 { play.work() }
     _ = play.update(.escape)
-    guard case .choice(let choice) = play.overlay else {
+    guard case .picker(let picker) = play.overlay else {
       Issue.record("\(play.status)")
       return
     }
-    #expect(choice.title.contains("stopped at 12 of 40"), "\(choice.title)")
+    #expect(picker.title.contains("stopped at 12 of 40"), "\(picker.title)")
     var groups: [String] = []
     var sizes: [Int] = []
-    for row in choice.rows {
+    for row in picker.rows {
       let guarantee = row.detail.split(separator: " (").first.map(String.init) ?? ""
       let size = try #require(row.title.split(separator: " ").dropFirst(2).first.flatMap { Int($0) })
       if groups.last != guarantee {
         groups.append(guarantee)
         sizes = []
       }
-      #expect(size >= sizes.last ?? 0, "\(choice.rows.map(\.title))")
+      #expect(size >= sizes.last ?? 0, "\(picker.rows.map(\.title))")
       sizes.append(size)
     }
     #expect(groups.count == Set(groups).count)

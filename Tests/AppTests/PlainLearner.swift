@@ -18,7 +18,7 @@ final class PlainLearner {
 
   init(_ app: App, width: Int = PlainText.comfortableWidth) {
     lesson = PlainLesson(app, width: width)
-    transcript = lesson.begin()
+    transcript = lesson.start()
   }
 
   var run: LessonRun? { lesson.app.play?.lesson }
@@ -28,7 +28,7 @@ final class PlainLearner {
   /// Types a line and returns the response.
   @discardableResult
   func type(_ line: String) -> [String] {
-    let response = lesson.take(line)
+    let response = lesson.respond(to: line)
     typed.append(line)
     transcript += ["> " + lesson.echo(line)] + response
     return response

@@ -223,7 +223,7 @@ import Testing
       Session(
         Scenario(system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1, roster: roster)))
     for line in ["cut n2>n3", "link n1-n3 200ms", "clog n3>n2 for 3s"] { _ = play.run(line: line) }
-    let links = play.standing.filter { $0.hasPrefix("n") && $0.prefix(3).hasSuffix(">") }
+    let links = StatusReport(play).overview.filter { $0.hasPrefix("n") && $0.prefix(3).hasSuffix(">") }
     #expect(links.map { String($0.prefix(5)) } == ["n1>n3", "n2>n3", "n3>n1", "n3>n2"], "\(links)")
     #expect(links[0].contains("latency: 200 ms") && links[1].contains("state: cut"), "\(links)")
     #expect(links[3].contains("clogged for 3"), "\(links)")
@@ -271,7 +271,7 @@ import Testing
     let ids = Self.ids
     let learner = try Self.learner(Home(), ids[random.next(ids.count)])
     let inputs =
-      CommandTable.rows.map(\.command) + CommandTable.rows.flatMap(\.keys).map(\.description)
+      CommandTable.bindings.map(\.example) + CommandTable.bindings.flatMap(\.keys).map(\.description)
       + PlainCommand.names + [
         "", " ", "1", "2", "3", "4", "status n1", "status message", "play", "é\u{301}", "#",
       ]

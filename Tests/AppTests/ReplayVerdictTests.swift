@@ -33,13 +33,13 @@ import Testing
   @Test(.long) func `the verdict appears only once the replay has played to the end`() throws {
     var play = try Self.atContrast()
     let end = try #require(play.lesson?.runEnd)
-    #expect(play.isPlaying && play.session.now == .zero && end > .zero)
+    #expect(play.player.isPlaying && play.session.now == .zero && end > .zero)
     for _ in 0..<2_000 where play.session.now < end {
       #expect(play.lesson?.stage == .open && play.lesson?.scored == [] && !Self.says("Correct.", play))
-      if !play.isPlaying { _ = play.update(.character(" ")) }
+      if !play.player.isPlaying { _ = play.update(.character(" ")) }
       play.tick(.milliseconds(200))
     }
-    #expect(play.session.now == end && !play.isPlaying, "\(play.status)")
+    #expect(play.session.now == end && !play.player.isPlaying, "\(play.status)")
     #expect(play.lesson?.stage == .done && Self.says("Correct.", play))
     #expect(play.status.hasPrefix("The run is over. Press Enter to continue"))
   }
@@ -51,7 +51,7 @@ import Testing
     play.tick(.milliseconds(200))
     #expect(play.footer.contains { $0 == ("enter", "next") })
     _ = play.update(.enter)
-    #expect(play.session.now == end && play.lesson?.stage == .done && !play.isPlaying)
+    #expect(play.session.now == end && play.lesson?.stage == .done && !play.player.isPlaying)
     #expect(play.lesson?.pageIndex == pageIndex && Self.says("Correct.", play))
     for _ in 0..<9 where play.lesson?.pageIndex == pageIndex { _ = play.update(.enter) }
     #expect(play.lesson?.goal?.id == "g2" && play.lesson?.stage == .done)

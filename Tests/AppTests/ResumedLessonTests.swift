@@ -64,7 +64,7 @@ import Testing
     try resumedApp.resume(newEntry.path)
     let play = try Self.play(resumedApp)
     #expect(play.lesson?.marks(in: play.session).map(\.holds) == [true, true, false], "\(play.status)")
-    #expect(play.lesson?.evidence.verbs.contains("node_view") == true && play.viewpoint == nil)
+    #expect(play.lesson?.evidence.verbs.contains("node_view") == true && play.player.viewpoint == nil)
   }
 
   @Test func `restarting a step also clears its recorded labels`() throws {
@@ -76,8 +76,8 @@ import Testing
 
   @Test(.long) func `the viewpoint is restored in lessons and in free play`() throws {
     let home = Home()
-    #expect(try Self.resumed(home, after: ["node-view q"]).viewpoint == NodeID(1))
-    #expect(try Self.resumed(home, after: ["node-view q", "node-view off"]).viewpoint == nil)
+    #expect(try Self.resumed(home, after: ["node-view q"]).player.viewpoint == NodeID(1))
+    #expect(try Self.resumed(home, after: ["node-view q", "node-view off"]).player.viewpoint == nil)
     var app = home.app()
     try app.open(system: "gossip-trio")
     Self.type(["seek 2s", "op p tell q", "node-view r"], &app)
@@ -85,7 +85,7 @@ import Testing
     var resumedApp = home.app()
     try resumedApp.resume(try #require(home.files.entries().first { $0.name.hasPrefix("gossip") }).path)
     let play = try Self.play(resumedApp)
-    #expect(play.viewpoint == NodeID(2) && play.lesson == nil)
+    #expect(play.player.viewpoint == NodeID(2) && play.lesson == nil)
   }
 
   @Test func `each hint is counted once in the progress file`() throws {

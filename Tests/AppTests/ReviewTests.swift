@@ -216,8 +216,8 @@ import Testing
 
   private func dialogue(_ lines: [String], _ home: AppFlowTests.Home) -> (output: [String], isOver: Bool) {
     var review = PlainReview(home.app())
-    var output = review.begin(nil)
-    for line in lines where !review.isOver { output += ["> " + line] + review.take(line) }
+    var output = review.start(notice: nil)
+    for line in lines where !review.isOver { output += ["> " + line] + review.respond(to: line) }
     review.close()
     return (output, review.isOver)
   }

@@ -158,18 +158,18 @@ import Testing
     let moment = LessonMoment(
       path: "01-networks-and-messages/04-failure-detectors", step: "tune", run: "tuned", time: "6s")
     var play = try moment.play(try TextScenes.lesson(moment.path), Size(100, 30))
-    #expect(play.dials.map(\.name).first == "timeout")
-    #expect(play.dials.map(\.name).sorted() == play.world.parameters.map(\.name).sorted())
+    #expect(play.player.parameters.map(\.name).first == "timeout")
+    #expect(play.player.parameters.map(\.name).sorted() == play.world.parameters.map(\.name).sorted())
     try Self.press("a", &play)
-    guard case .choice(let choice) = play.overlay else {
+    guard case .picker(let picker) = play.overlay else {
       Issue.record("pressing a didn't open the settings picker")
       return
     }
-    #expect(choice.rows[0].title.hasPrefix("timeout ") && choice.rows.count > 3)
+    #expect(picker.rows[0].title.hasPrefix("timeout ") && picker.rows.count > 3)
     let names = Prompt("set ").completions(in: play)
     #expect(names.first == "timeout")
     let freePlay = try Play.free("heartbeat-fd")
-    #expect(freePlay.dials.map(\.name) == freePlay.world.parameters.map(\.name))
+    #expect(freePlay.player.parameters.map(\.name) == freePlay.world.parameters.map(\.name))
   }
 
   @Test func `a store with no order guarantee says so before the first read`() throws {

@@ -133,11 +133,13 @@ import Wording
     _ = play.update(.down)
     #expect(play.status == "This is the last run.")
     _ = play.update(.enter)
-    #expect(play.status.hasPrefix("This is the current run") && play.comparing == nil)
+    #expect(play.status.hasPrefix("This is the current run") && play.player.mode.comparison == nil)
     _ = play.update(.up)
     #expect(play.status == "Enter compares calm with mine, the current run.")
     _ = play.update(.enter)
-    #expect(play.comparing?.runs.left.name == "calm" && play.comparing?.runs.right.name == "mine")
+    #expect(
+      play.player.mode.comparison?.runs.left.name == "calm"
+        && play.player.mode.comparison?.runs.right.name == "mine")
   }
 
   @Test func `a click selects a run`() throws {

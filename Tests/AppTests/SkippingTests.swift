@@ -116,7 +116,7 @@ import Testing
     var output: [String] = []
     func type(_ line: String) {
       _ = play.run(line: line)
-      if let run = play.lesson { output += PageSentences(run, session: play.session, next: nil).all() }
+      if let run = play.lesson { output += PageNarration(run, session: play.session, next: nil).paragraphs() }
     }
     for line in ["answer 1 sure 3", "seek 1s", command, "seek 2s"] { type(line) }
     for _ in 0..<20 where play.lesson?.isFinished == false {

@@ -229,7 +229,7 @@ import Wording
 
   @Test func `keys zoom the time scale in and out, and a command restores the default`() throws {
     var play = try SpaceTimeTests.scene(Size(100, 30))
-    #expect(play.reason(against: .view(.panel(.scale(.finer)))) != nil)
+    #expect(CommandTable.binding(for: .character(")"), in: nil)?.refusal(in: play) == .needsSpaceTime)
     try SpaceTimeTests.press("t", &play)
     let defaultScale = try Self.scale(play).perCell
     try SpaceTimeTests.press(")", &play)

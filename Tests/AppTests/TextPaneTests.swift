@@ -55,10 +55,10 @@ import Testing
     let others: [any Pane] = [
       MenuPane(TextScenes.menu(), theme: theme), MenuPane(TextScenes.firstMenu, theme: theme),
       MenuPane(MenuView([], selected: 3), theme: theme), TextScenes.help(theme), machineHelp,
-      HelpPane([], filter: "zzz", selected: 4, theme: theme), TextScenes.prompt(theme),
+      HelpPane([], filter: "zzz", selectedIndex: 4, theme: theme), TextScenes.prompt(theme),
       TextScenes.wrongPrompt(theme),
       PromptPane(String(repeating: "x", count: 300), cursor: 300, theme: theme),
-      TextScenes.choice(theme), ChoicePane("Nothing", [], theme: theme),
+      TextScenes.choice(theme), PickerPane("Nothing", [], theme: theme),
     ]
     return lessons + others + TextScenes.bars(theme)
   }

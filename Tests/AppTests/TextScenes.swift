@@ -132,16 +132,16 @@ enum TextScenes {
     HelpPane(
       [
         .init("space", "play / pause"),
-        .init("x", "cut or restore one direction of the selected link", disabled: "select a link first: K"),
+        .init("x", "cut or restore one direction of the selected link", refusal: "select a link first: K"),
         .init("c", "crash or restart the node"), .init("? f1", "this help; Enter runs the selected row"),
-      ] + (1...20).map { .init("\($0)", "row \($0)") }, filter: filter, selected: selected, theme: theme)
+      ] + (1...20).map { .init("\($0)", "row \($0)") }, filter: filter, selectedIndex: selected, theme: theme)
   }
 
   static func prompt(_ theme: Theme) -> PromptPane {
     PromptPane(
       "partition n", cursor: 11,
       completions: ["n1", "n2", "n3", "west", "east", "rest", "|"].map { .init($0, "a node or a client") },
-      selected: 1, theme: theme)
+      selectedIndex: 1, theme: theme)
   }
 
   static func wrongPrompt(_ theme: Theme) -> PromptPane {
@@ -149,13 +149,13 @@ enum TextScenes {
       "crash n9", cursor: 8, problem: .init(at: 6, "there is no node n9; did you mean \"n1\"?"), theme: theme)
   }
 
-  static func choice(_ theme: Theme) -> ChoicePane {
-    ChoicePane(
+  static func choice(_ theme: Theme) -> PickerPane {
+    PickerPane(
       "Send a client request",
       [
         .init("west write cart \"book\"", "again"), .init("west read cart", "near n1"),
         .init("east write cart \"lamp\"", "near n2"), .init("east ...", "type your own"),
-      ], selected: 1, theme: theme)
+      ], selectedIndex: 1, theme: theme)
   }
 
   static func bars(_ theme: Theme) -> [any Pane] {

@@ -26,7 +26,7 @@ import Testing
     for key in ["2", "right", "enter"] { _ = play.update(try #require(Key(key))) }
     for (name, theme) in [("braille", Theme()), ("ascii", Theme(.mono, glyphs: .ascii))] {
       var canvas = Canvas(Size(80, 24))
-      play.draw(on: &canvas, theme: theme)
+      PlayScreen(play, theme: theme).draw(on: &canvas)
       try Golden.check(Golden.text(canvas), "lesson-german-80x24-\(name).txt")
     }
   }

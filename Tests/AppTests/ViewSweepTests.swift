@@ -32,32 +32,28 @@ import Testing
     case .menu(let menu):
       return [("menu", { MenuPane(menu, theme: $2).draw(on: &$0, in: $1) })]
     case .play(let play):
-      let scene = play.context.scene
       var parts: [(String, (inout Canvas, Rect, Theme) -> Void)] = PanelID.allCases.map { panel in
         (
           panel.rawValue,
           { canvas, rect, theme in
-            let frame = PanelFrame(scene: scene, theme: theme, cache: DiagramCache())
-            play.draw(panel, on: &canvas, in: rect, play.context, frame)
+            PlayScreen(play, theme: theme).draw(panel, on: &canvas, in: rect)
           }
         )
       }
-      if let overlay = play.overlay {
+      if let overlay = play.overlay, overlay.isDialog {
         parts.append(
           (
             "overlay",
             { canvas, rect, theme in
-              let status = Rect(x: rect.x, y: rect.maxY - 1, width: rect.width, height: min(1, rect.height))
               // Overlays cover the whole screen, so draw on a separate canvas the size of the rectangle.
               var screen = Canvas(Size(rect.width, rect.height))
-              let inside = Rect(x: 0, y: status.y - rect.y, width: status.width, height: status.height)
-              play.draw(overlay, on: &screen, in: Rect(screen.size), status: inside, theme: theme)
+              overlay.draw(on: &screen, above: rect.height, in: play, theme: theme)
               canvas.put(screen, at: Point(rect.x, rect.y))
             }
           ))
       }
-      if play.comparing != nil {
-        parts.append(("compare", { play.comparePane($2)?.draw(on: &$0, in: $1) }))
+      if let comparison = play.player.mode.comparison {
+        parts.append(("compare", { comparison.pane(lesson: play.lesson, theme: $2).draw(on: &$0, in: $1) }))
       }
       return parts
     }

@@ -21,7 +21,7 @@ enum Views {
       switch self {
       case .play(var play):
         play.size = canvas.size
-        play.draw(on: &canvas, theme: theme)
+        PlayScreen(play, theme: theme).draw(on: &canvas)
       case .menu(let menu): MenuPane(menu, theme: theme).draw(on: &canvas, in: Rect(canvas.size))
       }
     }

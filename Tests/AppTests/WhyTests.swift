@@ -205,16 +205,16 @@ import Wording
     "find previous", "filter off", "filter node n2",
     "filter kind receive", "filter node n2 kind receive text vote for 3", "filter text x=1 | y",
   ]) func `view commands round-trip through parsing and printing`(_ line: String) throws {
-    let command = try #require(try ViewCommand.parse(line))
+    let command = try #require(try CommandParser.parseNamed(line))
     #expect(command.text == line)
-    #expect(try ViewCommand.parse(command.text) == command)
+    #expect(try command.roundTrips())
   }
 
   @Test(arguments: [
     "find", "filter", "filter node", "filter kind", "filter kind vote", "filter text", "why g1 x",
   ])
   func `an invalid view command is rejected with the error's column`(_ line: String) throws {
-    let problem = #expect(throws: Diagnostic.self) { try ViewCommand.parse(line) }
+    let problem = #expect(throws: Diagnostic.self) { try CommandParser.parseNamed(line) }
     #expect((1...line.count + 2).contains(problem?.column ?? 0))
   }
 

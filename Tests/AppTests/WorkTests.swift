@@ -55,18 +55,18 @@ import Workloads
     var play = try play("replicated-kv", "set ack at_once", "chaos 2")
     #expect(screen(play).contains("0 of 2 fault plans, no violations so far"))
     play.finishWork()
-    guard case .choice(let choice) = play.overlay else {
+    guard case .picker(let picker) = play.overlay else {
       Issue.record("\(play.status)")
       return
     }
-    #expect(choice.rows.allSatisfy { $0.line.hasPrefix("chaos seed ") && !$0.detail.isEmpty })
+    #expect(picker.rows.allSatisfy { play.line(of: $0).hasPrefix("chaos seed ") && !$0.detail.isEmpty })
     _ = play.update(.enter)
     #expect(play.isWorking)
     play.finishWork()
     #expect(play.session.name.hasPrefix("chaos-") && play.session.now == .zero, "\(play.status)")
     #expect(play.session.scenario.script.count <= 6)
     let status = play.status
-    play.session.seek(to: play.session.end)
+    play.player.session.seek(to: play.session.end)
     let violations = RunVerdict(of: play.world, demandsProgress: true).violations
     #expect(
       violations.contains { status.contains($0.sentence) },
@@ -86,7 +86,7 @@ import Workloads
     var play = Play.free(Workload.pingPong.system)
     _ = play.run(line: "chaos")
     #expect(!play.isWorking && play.status.contains("has no guarantees"))
-    play = Play(play.session, isReplay: true)
+    play = Play(play.session, mode: .replay(mismatch: nil))
     _ = play.run(line: "chaos")
     #expect(!play.isWorking && play.status.contains("recording"))
   }

@@ -198,6 +198,34 @@ import Testing
     #expect(files.map(\.path) == [])
   }
 
+  @Test func `Play and its extensions stay under 900 lines`() throws {
+    let openings: Set = ["package struct Play: Sendable {", "extension Play {"]
+    var lineCounts: [Int] = []
+    for file in try SourceTree.files(in: "Sources") {
+      for start in file.lines.indices where openings.contains(file.lines[start]) {
+        lineCounts.append(try #require(file.lines[start...].firstIndex(of: "}")) - start + 1)
+      }
+    }
+    #expect(lineCounts.count >= 2 && lineCounts.reduce(0, +) < 900, "\(lineCounts)")
+  }
+
+  @Test func `every command with a name or a key is listed in a topic`() throws {
+    let files = try SourceTree.files(in: "Sources/App/Commands/Topics")
+    let declaration = #/(?:struct|enum) (\w+):/#
+    var definitions: Set<Substring> = []
+    for file in files {
+      var typeName: Substring = ""
+      for line in file.lines {
+        if let match = line.prefixMatch(of: declaration) { typeName = match.1 }
+        if line.hasPrefix("  static let name =") || line.hasPrefix("  static let bindings =") {
+          definitions.insert(typeName)
+        }
+      }
+    }
+    #expect(definitions.count > 40)
+    for name in definitions { #expect(files.contains { $0.text.contains("\(name).self") }, "\(name)") }
+  }
+
   @Test func `there are no markers for unfinished work`() throws {
     // Split the words so that this file doesn't match them.
     let markers = ["TO" + "DO", "FIX" + "ME", "XX" + "X:", "HA" + "CK"]

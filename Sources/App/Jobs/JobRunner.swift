@@ -1,5 +1,5 @@
-import Views
 import TUI
+import Views
 import Wording
 
 /// Runs one slow job at a time in the background, so that no key press freezes the screen.
@@ -7,8 +7,9 @@ struct JobRunner {
   /// Applies a job's result on the event loop's thread.
   typealias Completion = (inout App) -> App.Outcome
 
-  private struct Job {
-    let progress: TaskProgress
+  /// A job whose product type has been erased.
+  private struct RunningJob {
+    let progress: JobProgress
     /// Waits at most this long for the result, and returns nil if it isn't ready.
     let poll: (Duration) -> Completion?
     var elapsed = Duration.zero
@@ -22,17 +23,17 @@ struct JobRunner {
   var longestWait: Duration?
   /// The keys that were pressed while the program was busy, oldest first.
   var queuedKeys: [Key] = []
-  private var job: Job?
+  private var job: RunningJob?
 
   var isRunning: Bool { job != nil }
 
   mutating func start<Product: Sendable>(
-    _ work: @escaping @Sendable (TaskProgress) -> Product,
+    _ work: @escaping @Sendable (JobProgress) -> Product,
     then completion: @escaping (inout App, Product) -> App.Outcome
   ) {
-    let task = BackgroundTask(work)
-    job = Job(progress: task.progress) { timeout in
-      guard let product = task.take(within: timeout) else { return nil }
+    let newJob = Job(work)
+    job = RunningJob(progress: newJob.progress) { timeout in
+      guard let product = newJob.takeProduct(within: timeout) else { return nil }
       return { app in completion(&app, product) }
     }
   }
@@ -46,7 +47,7 @@ struct JobRunner {
 
   /// Asks the job to stop, and discards its result.
   mutating func cancel() {
-    job?.progress.abandon()
+    job?.progress.cancel()
     job = nil
   }
 
@@ -58,10 +59,10 @@ struct JobRunner {
   }
 
   /// Returns the job's progress bar; nil if there's no job, or it has only just started.
-  func progressPane(theme: Theme) -> LongTaskPane? {
+  func progressPane(theme: Theme) -> ProgressPane? {
     guard let job, job.elapsed >= Self.progressDelay else { return nil }
-    let (title, share) = job.progress.shown
-    return LongTaskPane(
-      title, share: share, detail: "\(seconds(job.elapsed)) so far. Please wait.", theme: theme)
+    let (title, fraction) = job.progress.current
+    return ProgressPane(
+      title, fraction: fraction, detail: "\(seconds(job.elapsed)) so far. Please wait.", theme: theme)
   }
 }

@@ -1,109 +1,86 @@
-import Views
 import Lessons
 import TUI
+import Views
 
-/// What can be held over lines that go in and lines that come out.
-package protocol PlainDialogue {
-  mutating func begin(_ remark: String?) -> [String]
-  mutating func take(_ line: String) -> [String]
-  func echo(_ line: String) -> String
-  var isOver: Bool { get }
-  /// Ends it. Returns a sentence when something of it is not kept.
-  mutating func close() -> String?
-  var farewell: [String] { get }
-}
-
-extension PlainLesson: PlainDialogue {}
-
-/// The questions that are due, without a screen.
+/// A review of the questions that are due, in plain mode.
 package struct PlainReview: PlainDialogue {
+  package private(set) var isOver = false
   private var app: App
   private let text: PlainText
-  package private(set) var isOver = false
 
   package init(_ app: App, width: Int = PlainText.comfortableWidth) {
     self.app = app
     text = PlainText(width: width, isASCII: app.theme.glyphs == .ascii)
   }
 
-  private var review: Review? { app.review }
-
-  package mutating func begin(_ remark: String?) -> [String] {
-    var said = [remark, app.notice].compactMap { $0 }
-    if review == nil, let sentence = app.openReview() {
+  package mutating func start(notice: String?) -> [String] {
+    let notices = [notice, app.notice].compactMap { $0 }
+    if app.review == nil, let nothingDue = app.openReview() {
       isOver = true
-      return text.lines(of: said + [sentence])
+      return text.lines(of: notices + [nothingDue])
     }
-    said += ["Review. Type an option's number, then how sure you are. Type quit to stop."]
-    return text.lines(of: said + page)
+    let instructions = "Review. Type an option's number, then how sure you are. Type quit to stop."
+    return text.lines(of: notices + [instructions] + page)
+  }
+
+  package mutating func respond(to line: String) -> [String] {
+    guard let before = app.review else { return [] }
+    let words = line.split { $0 == " " || $0 == "\t" || $0 == "\r" || $0 == ":" }.map(String.init)
+    if words.first?.hasPrefix("#") == true { return [] }
+    guard let keys = Self.keys(for: words) else {
+      return text.lines(of: ["Type an option's number, then how sure you are (1 to 3), or: answer 2 sure 3."])
+    }
+    // An option together with a confidence replaces any earlier pick.
+    if keys.count == 2, before.picked != nil, !before.isScored { press(.escape) }
+    for key in keys { press(key) }
+    if let review = app.review, review.picked != nil, review.sure != nil, !review.isScored { press(.enter) }
+    guard let after = app.review else {
+      isOver = true
+      return []
+    }
+    if after.index != before.index { return text.lines(of: page) }
+    if after.isScored, !before.isScored {
+      return text.lines(of: PageNarration(after.view).changes(since: PageNarration(before.view)))
+    }
+    return text.lines(of: [after.status])
   }
 
   package func echo(_ line: String) -> String { text.safe(line) }
+
   @discardableResult
   package mutating func close() -> String? {
     app.close()
     return app.finish()
   }
+
   package var farewell: [String] { [] }
 
-  /// The lines that answer a line.
-  package mutating func take(_ line: String) -> [String] {
-    guard let before = review else { return [] }
-    let words = line.split { $0 == " " || $0 == "\t" || $0 == "\r" || $0 == ":" }.map(String.init)
-    if words.first?.hasPrefix("#") == true { return [] }
-    guard let keys = Self.keys(words) else {
-      return text.lines(of: ["Type an option's number, then how sure you are (1 to 3), or: answer 2 sure 3."])
-    }
-    // A whole answer is one anew.
-    let isAnew = keys.count == 2 && before.picked != nil && !before.isScored
-    for key in (isAnew ? [.escape] : []) + keys { press(key) }
-    if let now = review, now.picked != nil, now.sure != nil, !now.isScored { _ = app.update(.enter) }
-    guard let now = review else {
-      isOver = true
-      return []
-    }
-    if now.index != before.index { return text.lines(of: page) }
-    if now.isScored, !before.isScored {
-      let sentences = PageSentences(now.view, place: [now.index])
-      return text.lines(of: sentences.news(since: PageSentences(before.view, place: [now.index])))
-    }
-    return text.lines(of: [now.status])
-  }
-
-  /// Presses a key. A second number says how sure the learner is, which the screen does with the arrow keys.
+  /// Presses a key. A second number gives the learner's confidence, which the screen sets with the arrows.
   private mutating func press(_ key: Key) {
-    guard review?.picked != nil, case .character(let digit) = key, let sure = Int(String(digit)), sure <= 3
-    else {
+    if app.review?.picked != nil, let confidence = key.digit, confidence <= 3 {
+      for _ in 0..<confidence { _ = app.update(.right) }
+    } else {
       _ = app.update(key)
-      return
     }
-    for _ in 0..<sure { _ = app.update(.right) }
   }
 
-  /// The keys that a line means; nil where it means none.
-  private static func keys(_ words: [String]) -> [Key]? {
+  /// Returns the keys that a line stands for, or nil if it isn't valid input.
+  private static func keys(for words: [String]) -> [Key]? {
     switch words.first {
     case nil, "next": return [.enter]
     case "quit", "q", "lessons": return [.character("q")]
     case "esc": return [.escape]
     default: break
     }
-    let digits = words.filter { !["answer", "sure"].contains($0) }
-    let keys = digits.compactMap { word -> Key? in
-      guard word.unicodeScalars.count == 1, let scalar = word.unicodeScalars.first,
-        ("1"..."9").contains(scalar)
-      else { return nil }
-      return .character(scalar)
-    }
-    guard !keys.isEmpty, keys.count == digits.count, keys.count <= 2 else { return nil }
-    return keys
+    let numbers = words.filter { $0 != "answer" && $0 != "sure" }
+    let keys = numbers.compactMap { Key($0) }.filter { $0.digit ?? 0 > 0 }
+    return keys.count == numbers.count && (1...2).contains(keys.count) ? keys : nil
   }
 
   private var page: [String] {
-    guard let review else { return [] }
-    if review.isOver { return ["", review.view.title] + review.view.prose + ["Press Enter to quit."] }
+    guard let review = app.review else { return [] }
     let view = review.view
-    return ["", "Question \(view.step) of \(view.stepCount). \(view.title)", ""]
-      + PageSentences(view, place: [review.index]).task
+    if review.isOver { return ["", view.title] + view.prose + ["Press Enter to quit."] }
+    return ["", "Question \(view.step) of \(view.stepCount). \(view.title)", ""] + PageNarration(view).task
   }
 }

@@ -1,251 +1,254 @@
-import Views
 import Engine
 import Lessons
 import Sessions
 import TUI
+import Views
 import Wording
 
-/// The conversation of a learner with a run: a line in, paragraphs out. It remembers what it has told.
+/// Runs the learner's lines in plain mode and puts the results into words. It remembers what it has already
+/// printed, so that it only adds what's new.
 struct Transcript: Sendable {
+  /// The lessons in course order.
+  private let course: [(id: String, title: String)]
   private var narrator = Narrator()
-  private var page: PageSentences?
-  /// The titles of the lessons by id, in the order of the course.
-  let course: [(id: String, title: String)]
-  private(set) var said: [String] = []
+  private var page: PageNarration?
+  private var output: [String] = []
 
   init(course: [(id: String, title: String)]) { self.course = course }
 
-  /// What was said since the last time.
-  mutating func takeWords() -> [String] {
-    defer { said = [] }
-    return said
+  /// Returns the paragraphs that were added since the last call.
+  mutating func takeOutput() -> [String] {
+    defer { output = [] }
+    return output
   }
 
-  /// Tells where the lesson stands, from nothing.
-  mutating func begin(_ play: inout Play) {
-    // Panels that nobody sees cannot be scrolled.
-    play.size = .init(0, 0)
+  /// Switches the run to plain mode, and introduces the lesson and its current page.
+  mutating func start(_ play: inout Play) {
+    play.hasScreen = false
     narrator.skip(to: play.world)
-    Self.holdClock(&play)
+    Self.cancelAutoplay(in: &play)
     guard let lesson = play.lesson else { return }
-    said += [lesson.lesson.header.title]
-    said += [
-      "Type one command or key per line: help lists them, status shows the current "
-        + "state, and quit exits."
-    ]
-    if lesson.stepIndex > 0 { said += ["Resuming where you left off. Type previous to go back."] }
-    if let notice = play.resumeNotice { said.append(notice) }
-    tellPage(play)
+    output.append(lesson.lesson.header.title)
+    output.append(
+      "Type one command or key per line: help lists them, status shows the current state, and quit exits.")
+    if lesson.stepIndex > 0 { output.append("Resuming where you left off. Type previous to go back.") }
+    if let notice = play.resumeNotice { output.append(notice) }
+    describePage(in: play)
   }
 
-  // MARK: A line
-
-  /// Does what a line says and tells what came of it.
-  mutating func take(_ raw: String, _ play: inout Play) -> [Request] {
-    let line = Self.trimmed(raw)
+  /// Runs a line, and describes its outcome, the events that followed, and any change to the page.
+  mutating func handle(_ rawLine: String, in play: inout Play) -> [Request] {
+    let line = Self.normalize(rawLine)
     guard !line.hasPrefix("#") else { return [] }
-    play.status = ""
-    play.workspace.focus = play.lesson?.isQuestionOpen == true ? .lesson : .diagram
-    if play.workspace.focus == .diagram, play.workspace.actionPanel(in: play.context) == .deliveries,
-      Int(line) != nil
-    {
-      play.workspace.focus = .deliveries
+    play.clearOutcome()
+    play.workspace.focus = Self.focus(for: line, in: play)
+    let commandCount = play.session.branches.commands.count
+    let requests = run(line, in: &play)
+    if line != "space", line != PlayCommand.name { Self.cancelAutoplay(in: &play) }
+    resolveOverlay(in: &play)
+    if let comparison = play.player.mode.comparison {
+      output += comparison.paragraphs
+      play.player.mode.comparison = nil
+      play.clearOutcome()
     }
-    let commands = play.session.branches.commands.count
-    let input = line.isEmpty && !raw.isEmpty ? "space" : line
-    let requests = perform(input, &play)
-    if input != "space", input != ViewCommand.play.text { Self.holdClock(&play) }
-    settle(line, &play)
-    said += play.takeComparison()
-    if Play.isForScreens(line) { play.status = "That only affects the full-screen interface." }
-    let isCommand = play.session.branches.commands.count > commands
-    let isReplayed = play.isPlaying && play.lesson?.isContrast == true && play.session.now == .zero
-    if isCommand || isReplayed { tellStatus(&play) }
-    let isStep = [".", "step"].contains(line)
-    tellEvents(play, folding: !isStep, withoutCommand: isCommand)
-    if play.isPlaying {
-      play.status = ""
-      play.playOn()
-      tellEvents(play, folding: true)
+    if Self.needsScreen(line) { play.show(.message("That only affects the full-screen interface.")) }
+
+    // A command, or the start of a replay, is reported before the events that it causes.
+    let didSubmit = play.session.branches.commands.count > commandCount
+    let startedReplay = play.player.isPlaying && play.lesson?.isContrast == true && play.session.now == .zero
+    if didSubmit || startedReplay {
+      if play.lastOutcome != nil { output.append(play.status) }
+      play.clearOutcome()
     }
-    tellPage(play, status: play.status)
-    // A conversation is about one lesson. Its end names the command for the next.
-    return requests.map { if case .openLesson = $0 { .lessons } else { $0 == .finalReview ? .lessons : $0 } }
+    let isStep = line == "." || line == StepCommand.name
+    output += narrator.tell(
+      play.world, fog: play.player.viewpoint, folding: !isStep, withoutCommand: didSubmit)
+    if play.player.isPlaying {
+      play.clearOutcome()
+      play.perform(PlayUntilNewsCommand())
+      output += narrator.tell(play.world, fog: play.player.viewpoint, folding: true, withoutCommand: false)
+    }
+    describePage(in: play)
+    // Plain mode covers one lesson at a time, and its last page says how to open the next.
+    return requests.map { request in
+      switch request {
+      case .openLesson, .finalReview: .lessons
+      default: request
+      }
+    }
   }
 
-  /// A page that starts playing on the screen waits here until the learner asks it to play.
-  private static func holdClock(_ play: inout Play) {
-    if play.lesson?.page.allowed?.startsPlaying == true { play.pause(nil) }
-  }
+  // MARK: Input
 
-  /// The words of a line: without blanks around them, and without the colon of the prompt. One letter is a
-  /// key, whatever the layout of the keyboard.
-  private static func trimmed(_ raw: String) -> String {
-    let words = raw.split(whereSeparator: { $0 == " " || $0 == "\t" || $0 == "\r" }).joined(separator: " ")
+  /// Collapses whitespace and drops the prompt's colon. A single letter becomes the key in the same position
+  /// on a Latin keyboard, and a line of only whitespace becomes `space`.
+  private static func normalize(_ rawLine: String) -> String {
+    let line = rawLine.split { $0 == " " || $0 == "\t" || $0 == "\r" }.joined(separator: " ")
+    if line.isEmpty, !rawLine.isEmpty { return "space" }
     var keyboard = Keyboard()
-    if words.unicodeScalars.count == 1, let letter = words.unicodeScalars.first,
-      case .character(let key) = keyboard.latin(.character(letter))
+    if line.unicodeScalars.count == 1, let letter = line.unicodeScalars.first,
+      case .character(let latinLetter) = keyboard.latin(.character(letter))
     {
-      return String(Character(key))
+      return String(Character(latinLetter))
     }
-    guard words.hasPrefix(":"), words.count > 1 else { return words }
-    return String(words.dropFirst().drop { $0 == " " })
+    guard line.hasPrefix(":"), line.count > 1 else { return line }
+    return String(line.dropFirst().drop { $0 == " " })
   }
 
-  private mutating func perform(_ line: String, _ play: inout Play) -> [Request] {
-    if case .choice(let choice) = play.overlay {
-      if let number = Int(line), choice.rows.indices.contains(number - 1) {
-        var chosen = choice
-        chosen.selected = number - 1
-        return play.update(chosen, .enter)
+  /// Returns the panel that a line is meant for, since the learner has no way to move the focus.
+  private static func focus(for line: String, in play: Play) -> PanelID {
+    if play.lesson?.isQuestionOpen == true { return .lesson }
+    return Int(line) != nil && play.workspace.actionPanel(in: play.context) == .deliveries
+      ? .deliveries : .diagram
+  }
+
+  /// Pauses a page that starts playing by itself. Here it waits until the learner types `play`.
+  private static func cancelAutoplay(in play: inout Play) {
+    if play.lesson?.page.allowed?.startsPlaying == true { play.player.isPlaying = false }
+  }
+
+  private static func needsScreen(_ line: String) -> Bool {
+    let binding = Key(line).flatMap { CommandTable.binding(for: $0, in: nil) }
+    let traits = binding?.traits ?? (try? CommandParser.parseNamed(line))?.traits
+    return traits?.contains(.needsScreen) == true
+  }
+
+  private mutating func run(_ line: String, in play: inout Play) -> [Request] {
+    if case .picker(let picker) = play.overlay {
+      play.closeOverlay()
+      if let number = Int(line), number > 0, number <= picker.rows.count {
+        return play.run(picker.rows[number - 1].command)
       }
-      play.overlay = nil
-      if line == "enter" || line.isEmpty || line == "esc" { return [] }
+      if ["", "enter", "esc"].contains(line) { return [] }
     }
-    // Without a clock, what Enter would let play is played to its end.
-    if line.isEmpty { return play.beginsRun ? play.perform(ViewCommand.next) : press(.enter, &play) }
-    if let command = command(line) {
-      tell(command, line, &play)
+    // With no clock to follow, a run that Enter would start is played straight to its end.
+    if line.isEmpty {
+      return play.player.startsRunOnEnter ? play.perform(NextCommand()) : press(.enter, in: &play)
+    }
+    let words = line.split(separator: " ", maxSplits: 1).map(String.init)
+    if let command = line == "?" ? .help : PlainCommand(rawValue: words[0]) {
+      run(command, argument: words[ifPresent: 1], in: &play)
       return []
     }
-    // A second number says how sure the learner is, which the screen does with the arrow keys.
-    if play.lesson?.isQuestionOpen == true, let picked = play.lesson?.picked, ["1", "2", "3"].contains(line) {
-      return play.perform(ViewCommand.answer(picked, sure: Int(line)))
+    // A second number gives the learner's confidence, which the screen sets with the arrows.
+    if let lesson = play.lesson, lesson.isQuestionOpen, let option = lesson.picked,
+      ["1", "2", "3"].contains(line)
+    {
+      return play.perform(AnswerCommand(option: option, confidence: Int(line)))
     }
-    if let key = Key(line) { return press(key, &play) }
-    if let complaint = PlainCommand.complaint(about: line) {
-      play.status = complaint
+    if let key = Key(line) { return press(key, in: &play) }
+    if let message = PlainCommand.unknownCommandMessage(for: line) {
+      play.show(.invalid(message))
       return []
     }
-    let requests = play.run(line: line)
-    said += play.takeGoalReasons()
-    return requests
+    return play.run(line: line)
   }
 
-  private func command(_ line: String) -> PlainCommand? {
-    let word = line.split(separator: " ").first.map(String.init) ?? ""
-    return line == "?" ? .help : PlainCommand(rawValue: word)
-  }
-
-  private mutating func tell(_ command: PlainCommand, _ line: String, _ play: inout Play) {
-    switch command {
-    case .help: said += play.commandHelp
-    case .page: said += page.map { $0.all() } ?? []
-    case .events:
-      let name = line.split(separator: " ").dropFirst().first.map(String.init)
-      said += name.map(play.numberedEvents) ?? Narrator.latest(40, in: play.world, fog: play.viewpoint)
-    case .card:
-      said +=
-        play.lesson.map { run in
-          run.isFinished
-            ? ReferenceCard(run.lesson).paragraphs : ["Finish the lesson to see its reference card."]
-        } ?? ["Only lessons have reference cards."]
-    case .status:
-      if line == "status" {
-        said += play.standing + (page.map { _ in goalStands(play) } ?? [])
-      } else {
-        _ = play.run(line: "select" + line.dropFirst(6))
-        let name = String(line.dropFirst(7))
-        let isFound = play.canSelect(name) || name == "message" && play.world.hasFlights
-        if isFound { play.status = "" }
-        said += isFound ? play.inspected : []
+  private mutating func run(_ command: PlainCommand, argument: String?, in play: inout Play) {
+    switch (command, argument) {
+    case (.help, _): output += PlainCommand.helpText(for: play.world)
+    case (.page, _): output += page?.paragraphs() ?? []
+    case (.events, nil): output += StatusReport(play).recentEvents
+    case (.events, let name?):
+      output += StatusReport(play).recentEvents(of: String(name.prefix { $0 != " " }))
+    case (.card, _):
+      guard let run = play.lesson, run.isFinished else {
+        output.append("Finish the lesson to see its reference card.")
+        return
       }
+      output += ReferenceCard(run.lesson).paragraphs
+    case (.status, nil): output += StatusReport(play).overview
+    case (.status, let name?):
+      let target = name == "message" ? SelectCommand.nextMessage : .named(name)
+      _ = play.run(target)
+      guard target == .nextMessage ? play.world.hasFlights : play.lastOutcome?.isFailure == false else {
+        return
+      }
+      play.clearOutcome()
+      output += StatusReport(play).selectionDetails
     }
   }
-  private func goalStands(_ play: Play) -> [String] {
-    guard let lesson = play.lesson, lesson.goal != nil else { return [] }
-    let marks = lesson.marks(in: play.session)
-    let count = marks.count { $0.holds }
-    return ["Goal, \(count) of \(marks.count):"]
-      + marks.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
-  }
 
-  /// A key of the screen; what it opens there is asked for in words here.
-  private mutating func press(_ key: Key, _ play: inout Play) -> [Request] {
+  /// Presses a key. If it asks for more input, the learner is told how to give that in one line.
+  private mutating func press(_ key: Key, in play: inout Play) -> [Request] {
     let requests = play.update(key)
-    let row = CommandTable.rows.first { $0.keys.contains(key) }
     switch play.overlay {
-    case .choice(let choice):
-      said += ["\(choice.title). Type a number to choose, or press Enter to cancel."]
-      said += numbered(choice.rows.map { $0.title + ($0.detail.isEmpty ? "" : ", \($0.detail)") })
-    case .prompt(let prompt) where !prompt.text.isEmpty && row?.action == .view(.hint):
-      play.overlay = nil
-      play.status = "As a command: \(prompt.text)"
-    case .prompt:
-      play.overlay = nil
-      let example = row.map { $0.command.isEmpty ? "crash n2" : $0.command } ?? ""
-      play.status = "Type it as one command, such as: \(example)"
-    case .help, .work, nil: break
-    }
-    if play.painting != nil {
-      play.painting = nil
-      play.status = "Type it as one command, such as: \(row?.command ?? "")"
+    case .picker(let picker):
+      output.append("\(picker.title). Type a number to choose, or press Enter to cancel.")
+      output += numberedList(picker.rows.map { $0.detail.isEmpty ? $0.title : "\($0.title), \($0.detail)" })
+    case .prompt(let prompt) where prompt.source == .solution: break
+    case .prompt, .partitionEditor:
+      play.closeOverlay()
+      let example = CommandTable.bindings.first { $0.keys.contains(key) }?.example ?? ""
+      play.show(.message("Type it as one command, such as: \(example.isEmpty ? "crash n2" : example)"))
+    case .help, .task, nil: break
     }
     return requests
   }
 
-  /// Closes whatever would wait for another key on the screen.
-  private mutating func settle(_ line: String, _ play: inout Play) {
-    switch play.overlay {
-    case .prompt(let prompt):
-      play.overlay = nil
-      let isWhole = line == ViewCommand.hint.text
-      play.status = (isWhole ? "As a command: " : "Type the whole command, starting with: ") + prompt.text
-    case .help:
-      play.overlay = nil
-      said += play.commandHelp
-    case .work: play.finishWork()
-    case .choice, nil: break
-    }
-  }
+  // MARK: Output
 
-  // MARK: Telling
-
-  private mutating func tellStatus(_ play: inout Play) {
-    if !play.status.isEmpty { said.append(play.status) }
-    play.status = ""
-  }
-
-  private mutating func tellEvents(_ play: Play, folding: Bool, withoutCommand: Bool = false) {
-    said += narrator.tell(
-      play.world, fog: play.viewpoint, folding: folding, withoutCommand: withoutCommand)
-  }
-
-  /// Tells the page where it is another one, else what happened and what is new on it.
-  private mutating func tellPage(_ play: Play, status: String = "") {
-    guard let lesson = play.lesson else {
-      if !status.isEmpty { said.append(status) }
-      return
-    }
-    let new = PageSentences(lesson, session: play.session, next: next(after: lesson.lesson.header.id))
-    if new.isOther(than: page) {
-      said += new.all(after: page)
-      // Such a page cannot be understood without its panel.
-      if !lesson.isFinished, lesson.pageIndex == 0,
-        lesson.layout.showsCluster == false || play.workspace.actionPanel(in: play.context) == .settings
-      {
-        said += play.workspace.describe(in: play.context)
+  /// Replaces an overlay with text. Only a picker stays open, for the number on the next line.
+  private mutating func resolveOverlay(in play: inout Play) {
+    switch (play.overlay, play.lastOutcome) {
+    case (_, .goalBreakdown(let breakdown)):
+      play.closeOverlay()
+      play.clearOutcome()
+      output.append("\(breakdown.title):")
+      for (index, part) in breakdown.parts.enumerated() {
+        let state = part.holds ? "holds" : "does not hold"
+        output.append("- \(state): \(part.label); \(part.summary) (\(breakdown.question(at: index).text))")
       }
+    case (.prompt(let prompt), _):
+      play.closeOverlay()
+      let introduction = prompt.source == .solution ? "As a command" : "Type the whole command, starting with"
+      play.show(.message("\(introduction): \(prompt.text)"))
+    case (.help, _):
+      play.closeOverlay()
+      output += PlainCommand.helpText(for: play.world)
+    case (.task, _): play.finishWork()
+    default: break
+    }
+  }
+
+  /// Prints a new page in full. On the same page, it prints the last outcome and whatever has changed.
+  private mutating func describePage(in play: Play) {
+    guard let lesson = play.lesson else { return }
+    let current = PageNarration(lesson, session: play.session, next: sequel(of: lesson.lesson.header.id))
+    let isAboutSettings = play.workspace.actionPanel(in: play.context) == .settings
+    if let page, current.isSamePage(as: page) {
+      let changes = current.changes(since: page)
+      if let text = describeOutcome(in: play, pageHasChanged: !changes.isEmpty) { output.append(text) }
+      output += changes
+      // A setting can change the live values in the prose.
+      if isAboutSettings { output += current.view.prose.filter { !page.view.prose.contains($0) } }
     } else {
-      // What was just told as an event needs no second time.
-      let isTold = said.last.map { $0.hasSuffix(status) } ?? false
-      let news = page.map(new.news) ?? []
-      if !status.isEmpty, !isTold, !(play.statusLine.repeatsPage && !news.isEmpty) {
-        said.append(status == play.playhead.lastEvent ? "At \(clock(play.session.now))s: \(status)" : status)
-      }
-      said += news
-      // What a turned dial has changed in the text.
-      if play.workspace.actionPanel(in: play.context) == .settings {
-        said += new.view.prose.filter { page?.view.prose.contains($0) == false }
+      output += current.paragraphs(after: page)
+      // Such a step makes no sense without its panel.
+      if !lesson.isFinished, lesson.pageIndex == 0, lesson.layout.showsCluster == false || isAboutSettings {
+        output += play.workspace.describe(in: play.context)
       }
     }
-    page = new
+    page = current
   }
 
-  private func next(after id: String) -> String? {
+  /// Returns plain mode's wording of the last outcome, or nil if the events or the page already cover it.
+  private func describeOutcome(in play: Play, pageHasChanged: Bool) -> String? {
+    switch play.lastOutcome {
+    case nil: nil
+    case .lastEvent where narrator.endedWithLatestEvent && play.player.viewpoint == nil: nil
+    case .lastEvent: "At \(clock(play.session.now))s: \(play.status)"
+    default: play.statusLine.repeatsPage && pageHasChanged ? nil : play.status
+    }
+  }
+
+  /// Returns the title of what follows a lesson, and the command that opens it.
+  private func sequel(of id: String) -> String? {
     if id == FinalReview.lastLesson { return "\(Review.finalTitle) (netsplit review --final --plain)" }
-    guard let index = course.firstIndex(where: { $0.id == id }), index + 1 < course.count else { return nil }
-    let lesson = course[index + 1]
-    return "\(lesson.title) (netsplit learn \(lesson.id) --plain)"
+    guard let index = course.firstIndex(where: { $0.id == id }), let next = course[ifPresent: index + 1]
+    else {
+      return nil
+    }
+    return "\(next.title) (netsplit learn \(next.id) --plain)"
   }
 }

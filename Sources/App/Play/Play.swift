@@ -1,391 +1,354 @@
-import Views
 import Engine
 import Lessons
 import Sessions
 import TUI
-import Wording
+import Views
 
-/// Whether a run plays, and how fast.
-struct PlaybackState: Sendable {
-  var isPlaying = false
-  var speed: Speed
-  /// Real time that has passed since a frame, too short for a whole microsecond of simulated time.
-  private var rest = Duration.zero
-
-  init(speed: Speed) { self.speed = speed }
-
-  /// How much simulated time is to pass; nil while that is too little to count.
-  mutating func span(after elapsed: Duration) -> Duration? {
-    rest += elapsed
-    let span = speed.simulated(rest)
-    guard span >= .microseconds(1) else { return nil }
-    rest = .zero
-    return span
-  }
-}
-
-/// A partition that is being painted on the cluster.
-package struct PartitionPainting: Sendable {
-  /// The side of each endpoint: 0 or 1.
-  var sides: [NodeID: Int]
-  /// The panel that was on the stage before the cluster replaced it.
-  var coveredStage: PanelID?
-}
-
-/// The lines of the prompt.
-struct PromptLines: Sendable {
-  /// Those that were run, oldest first.
-  var entered: [String] = []
-  /// The last of them that was an operation.
-  var lastOperation: String?
-  /// Those of a pasted text that are still to come.
-  var pasted: [String] = []
-}
-
-/// A run on the screen: what is played, what is selected, its panels, and what lies over them.
+/// The screen that shows a run. It ties the player to the selection, the panels and any overlay.
+///
+/// Keys, clicks and typed lines all become commands, and every command goes through `perform(_:)`.
 package struct Play: Sendable {
-  package internal(set) var session: Session
-  package internal(set) var lesson: LessonRun?
-  /// What comes after this lesson for the learner.
-  var following: (request: Request, title: String)?
-  /// The step of the lesson that was opened last.
-  private var shownStep: Int?
-  /// Set while the lesson's file is being written.
-  var authoring: Authoring?
+  var player: Player
+  var selectionState: SelectionState
+  var workspace = Workspace()
+  var overlay: Overlay?
+  var search = Search()
+  var inquiry = Inquiry()
+  var promptHistory = PromptHistory()
 
-  private var playback: PlaybackState
-  /// A recording that is only shown: nothing of it is written anywhere.
-  package let isReplay: Bool
-  /// How this replay differs from the run that was recorded. The title bar keeps showing it.
-  var mismatch: ReplayMismatch?
-  /// What had changed when this run was resumed; nil if nothing had.
+  var size = Size(80, 24) {
+    didSet { if size != oldValue { resize(from: oldValue) } }
+  }
+  /// False in plain mode, where nothing is drawn and every event is narrated.
+  var hasScreen = true
+  /// Where a slow command reports its progress and learns that it was canceled.
+  var progress = JobProgress()
+
+  /// What the learner is offered after this lesson.
+  var nextLesson: (request: Request, title: String)?
+  /// Set while an author is previewing the lesson's file.
+  var authoring: Authoring?
+  /// What had changed since the recording was made, if this run was resumed from an outdated one.
   var resumeNotice: String?
 
-  package internal(set) var selection: Selection? {
-    didSet { if case .node(let id) = selection { chosenNode = id } }
-  }
-  /// The number of the node that was selected by its digits, until another key is pressed.
-  var typedNumber: Int?
-  /// The node that was selected last: what a message leaves behind that is gone.
-  private var chosenNode: NodeID?
-  package internal(set) var viewpoint: NodeID? {
-    didSet { if viewpoint != oldValue { session.note(fog: viewpoint) } }
-  }
+  /// The outcome that the status line describes.
+  private(set) var lastOutcome: CommandOutcome?
+  private(set) var statusLine = StatusLine(text: "")
+  /// The last command that did more than open an overlay.
+  private(set) var previousCommand: (any UserCommand)?
+  /// The index of the lesson step whose panels were last set up.
+  private var stagedStep: Int?
 
-  package internal(set) var workspace = Workspace()
-  /// The partition that is being painted.
-  package internal(set) var painting: PartitionPainting?
-  /// The size of the screen, for what depends on how much is seen.
-  package var size = Size(80, 24) { didSet { if size != oldValue { resize(from: oldValue) } } }
+  // MARK: Opening
 
-  /// What just happened, or why not.
-  var statusLine = StatusLine(text: "")
-  package internal(set) var status: String {
-    get { statusLine.whole }
-    set { statusLine = StatusLine(text: newValue) }
-  }
-  package internal(set) var overlay: Overlay?
-  /// Two runs that are compared instead of one being played.
-  var comparing: CompareState?
-  /// What is searched for, in whatever panel has the keys.
-  var searchText = ""
-  /// What `y` was told last, until another key is pressed.
-  var inquiry = Inquiry()
-  var prompts = PromptLines()
-  /// What a restart has put away, until something else is undone.
-  var putAway: (session: Session, lesson: LessonRun?)?
-  /// Who is told how far something long is.
-  var progress = TaskProgress()
-  /// Whether `reset all` was given once.
-  var wasAskedToForget = false
-
-  /// What lies over the run and takes the keys.
-  package indirect enum Overlay: Sendable {
-    case prompt(Prompt)
-    case choice(Choice)
-    case help(Help)
-    case work(LongTask)
-  }
-
-  /// Free play of a scenario.
-  package init(_ session: Session, isReplay: Bool = false) {
-    self.session = session
-    self.isReplay = isReplay
-    playback = PlaybackState(speed: Self.comfortable(for: session.world, end: nil))
-    selection = session.world.roster.ids.first.map(Selection.node)
-    status =
-      isReplay
-      ? "This is a recording. Press Space to play, or < > , . to move through it."
-      : "Press Space to play, c to crash a node, p to partition"
-        + Self.asking(in: session.world) + "."
+  init(_ session: Session, mode: Mode = .free) {
+    player = Player(session, mode: mode)
+    selectionState = SelectionState(in: session.world.roster)
+    if mode.isReplay {
+      status = "This is a recording. Press Space to play, or < > , . to move through it."
+    } else {
+      let requestKey = roster.clients.isEmpty ? ", i to query a node" : ", i to send a request"
+      let keys = "Press Space to play, c to crash a node, p to partition"
+      status = world.schema.requests.isEmpty ? "\(keys)." : "\(keys)\(requestKey)."
+    }
     refreshPanels()
   }
 
-  /// What `i` does here, where it does anything.
-  private static func asking(in world: any World) -> String {
-    if world.schema.requests.isEmpty { return "" }
-    return world.roster.clients.isEmpty ? ", i to query a node" : ", i to send a request"
+  /// Opens a lesson at a step, or at its first step if `step` is nil.
+  init(_ lesson: LessonRun, _ session: Session, step: String?) {
+    self.init(session, mode: .lesson(lesson))
+    workspace.focus = .lesson
+    turnPage { $0.open(step: step, in: &$1) }
   }
 
-  /// A lesson, opened at a step.
-  package init(_ lesson: LessonRun, _ session: Session, step: String?) {
-    self.init(session)
-    var run = lesson
-    run.open(step: step, in: &self.session)
-    begin(run)
+  /// Opens only a lesson's stretch goal, as the test for its chapter. Fails if the lesson has none.
+  init?(testOutOf source: Lesson) {
+    var lesson = LessonRun(source)
+    var session = LessonRun.session(for: source)
+    guard lesson.openStretch(in: &session) else { return nil }
+    self.init(session, mode: .lesson(lesson))
+    showPage()
+    status = "Test-out: solve this without a hint to complete the whole chapter."
   }
 
-  /// A lesson that is resumed in the run that its session is in, or free play where there is none.
-  package init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?) {
+  /// Continues the recorded run that `session` has replayed, in its lesson or else in free play.
+  init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?) {
     self.init(session)
-    if var run = lesson, let place = recording.lesson {
-      run.resume(step: place.step, from: recording, in: &self.session)
-      begin(run)
-      speed = comfortableSpeed(until: run.runEnd ?? run.longestEnd)
+    if let lesson, let step = recording.lesson?.step {
+      player.mode = .lesson(lesson)
+      workspace.focus = .lesson
+      turnPage { $0.resume(step: step, from: recording, in: &$1) }
+      player.speed = player.comfortableSpeed(until: self.lesson?.runEnd ?? self.lesson?.longestEnd)
       status = "Welcome back. Press Space to play, or Enter to continue."
     }
-    guard let node = recording.fog.flatMap({ roster.id(named: $0) }) else { return }
-    viewpoint = node
+    guard let name = recording.fog, let node = roster.id(named: name) else { return }
+    player.viewpoint = node
     selection = .node(node)
     refreshPanels()
   }
-  private mutating func begin(_ run: LessonRun) {
-    lesson = run
-    workspace.focus = .lesson
-    turnPage()
+
+  /// Shows a recorded run from its start, and warns if it no longer replays the way it was recorded.
+  init(replaying run: Run, of recording: Recording) {
+    var session = Session(resuming: run, bookmarks: recording.bookmarks)
+    let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
+    session.seek(to: .zero)
+    self.init(session, mode: .replay(mismatch: mismatch))
+    var note: String?
+    for case .note(let text) in recording.claims { note = "Note: \(text)" }
+    if let mismatch {
+      show(.message("\(mismatch.sentence).", hint: note))
+    } else if let note {
+      status = note
+    }
   }
 
-  package internal(set) var isPlaying: Bool {
-    get { playback.isPlaying }
-    set { playback.isPlaying = newValue }
-  }
-  package internal(set) var speed: Speed {
-    get { playback.speed }
-    set { playback.speed = newValue }
-  }
-  @inline(__always) var world: any World { session.world }
-  var roster: Roster { session.world.roster }
-  var text: CommandText { session.text }
-  /// The number of options in the page's question, or nil if it has none.
-  var optionCount: Int? {
-    if case .question(let question, _) = lesson?.page.task { question.options.count } else { nil }
+  /// Plays the scenario's script, so that its markers are in place, and then rewinds to the start.
+  mutating func preloadScript(until end: Instant) {
+    // Without a limit, a script that causes a message storm would never finish.
+    let maxEvents = PlannedRun.mostEvents(of: roster, until: end)
+    while player.session.advance(to: end, mostEvents: maxEvents) == .paused {}
+    if session.now < end, !world.isStorm { player.session.advance(by: end - session.now) }
+    let violation = RunVerdict(of: world, demandsProgress: true).violations.first
+    player.session.seek(to: .zero)
+    player.speed = .comfortable(for: world, until: end)
+    let verdict = violation.map { "In this run: \($0.sentence)" } ?? "No guarantee is violated"
+    status = "Press Space to play, ] for the next marker. \(verdict)."
   }
 
-  /// Whether the page would offer a hint to somebody who does nothing for a while.
-  package var waitsForIdle: Bool { overlay == nil && !isPlaying && lesson?.mayOfferHint == true }
-
-  /// Nobody has pressed a key for so long.
-  package mutating func note(idle: Duration) {
-    lesson?.note(idle: idle)
-    if lesson?.offersHint(in: session) == true { status = "Stuck? Press H for a hint. There's no penalty." }
+  /// Switches to an edited version of the lesson. It stays on the same page if that still exists, restarts
+  /// the page's run, and forgets all answers and goals.
+  mutating func reload(_ edited: Lesson) {
+    let step = lesson?.step.id
+    let page = lesson?.pageIndex ?? 0
+    var play = Play(LessonRun(edited, isPreview: true), LessonRun.session(for: edited), step: step)
+    if let reloaded = play.lesson, reloaded.step.id == step, page > 0, page < reloaded.pages.count {
+      play.turnPage { $0.open(page: page, in: &$1) }
+    }
+    play.size = size
+    play.workspace.isZoomed = workspace.isZoomed
+    if workspace.focus != .diagram { play.workspace.focus = workspace.focus }
+    play.player.speed = player.speed
+    play.promptHistory = promptHistory
+    play.authoring = Authoring()
+    play.status = "The file changed, so the lesson was reloaded."
+    self = play
   }
+
+  // MARK: State
+
+  var session: Session { player.session }
+  var world: any World { player.session.world }
+  var roster: Roster { player.session.world.roster }
+  /// Parses and prints simulation commands with this run's names.
+  var text: CommandText { player.session.text }
+  var lesson: LessonRun? { player.mode.lesson }
+
+  var selection: Selection? {
+    get { selectionState.selection }
+    set { selectionState.selection = newValue }
+  }
+
+  /// The text of the status line.
+  var status: String {
+    get { statusLine.whole }
+    set { show(.message(newValue)) }
+  }
+
+  /// Whether time is passing, so that frames follow without input.
+  var isMoving: Bool { player.isPlaying && overlay == nil }
+  /// Whether a long task is in progress.
+  var isWorking: Bool { if case .task = overlay { true } else { false } }
+  /// Whether a panel is still catching up with a long run.
+  var isLoadingPanels: Bool { !player.mode.isComparing && workspace.isLoading(in: context) }
+  /// Whether the page would offer a hint if the learner stayed idle.
+  var mayOfferHint: Bool { overlay == nil && !player.isPlaying && lesson?.mayOfferHint == true }
+  /// Whether Enter advances the lesson, because the focused panel has no use for it.
+  var advancesLessonOnEnter: Bool {
+    lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
+  }
+
+  /// What the panels may read. Don't keep it in a variable across a change to the session.
+  var context: ViewContext {
+    var context = ViewContext(
+      session: player.session, lesson: lesson, workspace: workspace, size: size, progress: progress)
+    context.selection = selection
+    context.viewpoint = player.viewpoint
+    context.isPlaying = player.isPlaying
+    context.isReplay = player.mode.isReplay
+    context.isBeforeRun = player.isBeforeRun
+    context.isAtPlayEnd = player.isAtPlayEnd
+    context.searchText = search.text
+    context.status = overlay?.isDialog == true ? nil : statusLine
+    context.partitionSides = overlay?.partitionEditor?.sides
+    context.nextLessonTitle = nextLesson?.title
+    context.authoringProblems = authoring?.problems
+    return context
+  }
+
+  var layout: ScreenLayout { workspace.layout(in: context) }
+  var playhead: PlayheadSummary { PlayheadSummary(context, isBrief: !hasScreen) }
+
+  // MARK: Commands
+
+  /// Runs a command unless the mode rules it out, shows its outcome, and updates the lesson and the panels.
+  @discardableResult
+  mutating func perform(_ command: any UserCommand) -> [Request] {
+    if let refusal = player.refusal(traits: command.traits, worldVerb: command.worldVerb) {
+      show(.refused(refusal, command: command.name(in: self)))
+      return []
+    }
+    let outcome = command.run(in: &self)
+    if case .redirect(let other) = outcome { return perform(other) }
+    if outcome?.overlay == nil { previousCommand = command }
+    show(outcome)
+    if let verb = command.verb, verb.isNoted, outcome?.countsAsDone != false {
+      refresh(noting: verb.name)
+    } else {
+      refresh()
+    }
+    return if case .request(let request, _) = outcome { [request] } else { [] }
+  }
+
+  /// Puts an outcome on the screen. Nothing else gives the status line a new message.
+  mutating func show(_ outcome: CommandOutcome?) {
+    guard let outcome else { return }
+    if let line = outcome.statusLine(in: self) {
+      statusLine = line
+      lastOutcome = outcome
+    }
+    if let newOverlay = outcome.overlay { overlay = newOverlay }
+    // Enter should continue the lesson now, not pick another event or deliver a message.
+    if case .goalReached(let byClaim) = outcome,
+      byClaim || [.spaceTime, .deliveries].contains(workspace.focus)
+    {
+      workspace.focus = .lesson
+    }
+  }
+
+  /// Forgets the last outcome, once plain mode has put it into words.
+  mutating func clearOutcome() {
+    lastOutcome = nil
+    statusLine = StatusLine(text: "")
+  }
+
+  /// Updates the lesson, the selection and the panels after the run has changed.
+  mutating func refresh(noting verb: String? = nil) {
+    show(player.updateLesson(noting: verb))
+    refreshSelectionAndPanels()
+  }
+
+  private mutating func refreshSelectionAndPanels() {
+    if let node = player.viewpoint, node.index >= roster.count { player.viewpoint = nil }
+    selectionState.validate(in: world)
+    refreshPanels()
+  }
+
+  mutating func refreshPanels() { workspace.refresh(in: context) }
 
   // MARK: Time
 
-  /// Whether frames follow by themselves.
-  // Inlined, so that to ask copies no run: it is asked for in every frame.
-  @inline(__always) package var isMoving: Bool {
-    playback.isPlaying && overlay == nil && painting == nil
+  /// Advances a playing run by some real time.
+  mutating func tick(_ elapsed: Duration) {
+    guard isMoving, let span = player.simulatedTime(for: elapsed) else { return }
+    advance(by: span, maxEvents: Player.maxEventsPerUpdate)
   }
 
-  /// Lets real time pass while it plays.
-  package mutating func tick(_ elapsed: Duration) {
-    guard isMoving, var span = playback.span(after: elapsed) else { return }
-    if comparing == nil, let next = quietUntil { span = min(span * Self.hurry, next - session.now) }
-    pass(span, mostEvents: Self.atOnce)
+  /// Plays a span of simulated time.
+  mutating func advance(by span: Duration, maxEvents: Int = .max) {
+    show(player.advance(by: span, maxEvents: maxEvents))
+    refreshSelectionAndPanels()
   }
 
-  /// Plays on for so much simulated time, or to where playing stops.
-  mutating func pass(_ span: Duration, mostEvents: Int = .max) {
-    if comparing != nil { return passCompared(span) }
-    var span = span
-    if let end = lesson?.playEnd { span = min(span, max(.zero, end - session.now)) }
-    if isReplay { span = min(span, session.end - session.now) }
-    // One that was passed over while seeking is old by now.
-    _ = lesson?.takeAlert(in: &session)
-    if let lesson, lesson.isTooLong(session) { return pause(lesson.tooLong) }
-    // Where more happens than a frame has time for, time goes slower.
-    if session.advance(to: session.now + span, mostEvents: mostEvents) == .paused {
-      pause(lesson?.takeAlert(in: &session))
-    }
-    let wasOpen = lesson?.stage == .open
-    refresh()
-    if wasOpen, lesson?.stage == .done {
-      pause(lesson?.runEnd == nil ? nil : "The run is over. Press Enter to continue, or < to rewind.")
-      if lesson?.runEnd != nil { statusLine.repeatsPage = true }
-    }
-    pauseAtEnd()
-    if !isPlaying { refreshPanels() }
+  /// Reports how long it's been since the last key, so that the lesson can offer a hint.
+  mutating func note(idle: Duration) {
+    player.mode.lesson?.note(idle: idle)
+    if lesson?.offersHint(in: session) == true { status = "Stuck? Press H for a hint. There's no penalty." }
   }
 
-  /// Goes on to the next event or command, and says what it was.
-  mutating func step() {
-    isPlaying = false
-    if isAtPlayEnd { return pause(endOfRun) }
-    if let viewpoint { return step(toEventKnownTo: viewpoint) }
-    let records = world.traceCount
-    let waiting = world.nodes.map(\.waiting)
-    if let end = lesson?.playEnd, session.nextTime.map({ $0 > end }) ?? true {
-      session.seek(to: end)
-      if session.now < end { session.advance(by: end - session.now) }
-    } else if isReplay, session.now >= session.end || !session.step() {
-      status = "End of the recording."
-      return
-    } else if !isReplay, !session.step() {
-      status = playhead.stopReason ?? "Nothing else is scheduled."
-      return
-    }
-    status = playhead.lastEvent
-    // What is not handled yet leaves no record.
-    if world.traceCount == records,
-      let node = zip(world.nodes, waiting).first(where: { $0.waiting > $1 })?.0
-    {
-      status = "\(node.name) is still busy, so a message or timer is waiting in its queue."
+  /// Does one slice of the long task.
+  mutating func work() {
+    guard case .task(var task, let elapsed) = overlay else { return }
+    switch task.advance(in: &self) {
+    case .unfinished: overlay = .task(task, elapsed: elapsed)
+    case .finished(let outcome):
+      overlay = nil
+      show(outcome)
+      refresh()
     }
   }
 
-  /// How many times faster a silence passes.
-  private static let hurry = 6
-  /// The end of a silence of more than a second on the screen, of more than five where somebody waits: then
-  /// it is to be felt. Nothing is under way in it.
-  var quietUntil: Instant? {
-    guard let next = session.nextTime, next - session.now > speed.simulated(.seconds(1)), !world.hasFlights
-    else { return nil }
-    if next - session.now > speed.simulated(.seconds(5)) { return next }
-    // Last, since it goes through all that was ever asked, and this is asked in every frame.
-    return world.history.contains { $0.status == .pending } ? nil : next
+  /// Runs the long task to its end, with no chance to stop it.
+  mutating func finishWork() {
+    while isWorking { work() }
   }
 
-  private mutating func pauseAtEnd() {
-    guard isPlaying else { return }
-    if isAtPlayEnd {
-      pause(endOfRun)
-    } else if isReplay, session.now >= session.end {
-      pause("End of the recording.")
-    } else if !isReplay, session.isAtEdge, session.nextTime == nil,
-      lesson?.runEnd == nil || lesson?.stage == .done
-    {
-      pause(
-        playhead.stopReason
-          ?? (world.flights.contains(where: \.isReady)
-            ? "Messages are waiting. Press m to select one, then Enter to deliver it."
-            : "Nothing else is scheduled. Make a move, or press > to skip ahead 1 s."))
-    }
+  /// Adds real time to the long task's clock.
+  mutating func note(workTime: Duration) {
+    if case .task(let task, let elapsed) = overlay { overlay = .task(task, elapsed: elapsed + workTime) }
   }
 
-  mutating func say(_ sentence: String, hint: String? = nil) {
-    statusLine = StatusLine(text: sentence, hint: hint)
-  }
-  mutating func pause(_ sentence: String?) {
-    isPlaying = false
-    if let sentence { status = sentence }
+  // MARK: Pages and the stage
+
+  /// Lets `navigate` move the lesson to another page, and shows that page.
+  mutating func turnPage(_ navigate: (inout LessonRun, inout Session) -> Void) {
+    player.changeLesson(navigate)
+    showPage()
   }
 
-  /// Brings everything up to date after a change of the run: the lesson, the selection and all panels.
-  /// - Parameter verb: the name of the command that changed it, where the lesson takes note of it.
-  mutating func refresh(after verb: String? = nil) {
-    let wasOpen = lesson?.stage == .open
-    if let verb { lesson?.note(verb: verb, in: &session) } else { lesson?.refresh(&session) }
-    forgetMissingNodes()
-    // A message that has arrived cannot stay selected: the node is that was before it.
-    if case .message(let name) = selection, !world.flights.contains(where: { $0.name == name }) {
-      selection = (chosenNode ?? roster.ids.first).map(Selection.node)
-    }
-    refreshPanels()
-    guard wasOpen, let lesson, lesson.stage == .done, lesson.goal != nil else { return }
-    // Why it is right what the learner said stays to be read.
-    let isSaid = verb.map(Claim.verbs.contains) ?? false
-    status = (isSaid ? status + " " : "") + "Goal reached. Press Enter to continue."
-    statusLine.repeatsPage = !isSaid
-    // There Enter would pick an event or an operation, or deliver a message.
-    if workspace.focus == .spaceTime || workspace.focus == .deliveries || isSaid { workspace.focus = .lesson }
-  }
-
-  /// Another run can have fewer nodes than the one in which a node was selected.
-  private mutating func forgetMissingNodes() {
-    let count = roster.count
-    func isMissing(_ id: NodeID) -> Bool { id.index >= count }
-    if chosenNode.map(isMissing) == true { chosenNode = nil }
-    if viewpoint.map(isMissing) == true { viewpoint = nil }
-    let isGone =
-      switch selection {
-      case .node(let id): isMissing(id)
-      case .link(let link): isMissing(link.from) || isMissing(link.to)
-      case .message, nil: false
-      }
-    if isGone { selection = roster.ids.first.map(Selection.node) }
-  }
-
-  /// The page has changed: its run may begin, its question takes the keys.
-  mutating func turnPage() {
-    workspace.turnPage(in: context)
-    putAway = nil
-    painting = nil
-    // What was asked for on another page is seldom what this one is about.
-    prompts.lastOperation = nil
-    viewpoint = nil
+  /// Sets up playback, the panels and the status line for the lesson's current page.
+  mutating func showPage() {
     guard let lesson else { return }
-    isPlaying = lesson.page.allowed?.startsPlaying == true && lesson.stage == .open && !lesson.isFinished
+    workspace.turnPage(in: context)
+    if overlay?.partitionEditor != nil { overlay = nil }
+    player.startPage(of: lesson)
     workspace.isZoomed = lesson.step.isRecap && !lesson.isFinished
-    openPicture(of: lesson)
-    let isRun = lesson.runEnd != nil && lesson.stage == .open
-    if isRun || session.now == .zero { speed = comfortableSpeed(until: lesson.runEnd ?? lesson.longestEnd) }
-    // A cluster that is already running should look alive, even if single messages are hard to follow.
-    if isPlaying { speed = Speed.usual.slower }
+    stagePanels(of: lesson)
+    let actionPanel = workspace.actionPanel(in: context)
     switch lesson.page.task {
-    case .goal where lesson.stage == .open || workspace.actionPanel(in: context) == .settings, .act:
-      workspace.focus = workspace.actionPanel(in: context)
-    case .run, .await:
-      if workspace.actionPanel(in: context) == .deliveries {
-        workspace.focus = workspace.actionPanel(in: context)
-      }
+    case .act: workspace.focus = actionPanel
+    case .goal where lesson.stage == .open || actionPanel == .settings: workspace.focus = actionPanel
+    case .run, .await: if actionPanel == .deliveries { workspace.focus = actionPanel }
     case .question, .contrast, .read, .goal: workspace.focus = .lesson
     }
-    status = invitation(to: lesson) ?? status
-    selectNode()
+    let invitation = PageInvitation(
+      lesson: lesson, session: session, picture: context.home,
+      panelInstructions: workspace.status(of: actionPanel, in: context).invitation)
+    if let text = invitation.text { status = text }
+    selectionState.returnToNode(in: roster)
     refreshPanels()
   }
-  /// Opens what the lesson names in the diagram's place where a step says so; what the learner chose stays
-  /// until then.
-  private mutating func openPicture(of lesson: LessonRun) {
-    guard lesson.stepIndex != shownStep else { return }
-    let isSaid = shownStep == nil || lesson.step.layout?.panels.isEmpty == false
-    shownStep = lesson.stepIndex
-    guard isSaid else { return }
+
+  /// Opens the panels that a new step asks for. If it names none, the learner's own choice stays.
+  private mutating func stagePanels(of lesson: LessonRun) {
+    guard lesson.stepIndex != stagedStep else { return }
+    let namesPanels = stagedStep == nil || lesson.step.layout?.panels.isEmpty == false
+    stagedStep = lesson.stepIndex
+    guard namesPanels else { return }
     if let stamps = lesson.layout.stamps { send(.stampsChanged(stamps), to: .spaceTime) }
     restoreLessonStage()
   }
-  /// On a new page the keys act on a node of the system again, not on what the page before was about.
-  private mutating func selectNode() {
-    if case .node(let id)? = selection, !roster.isClient(id) { return }
-    let chosen = chosenNode.flatMap { roster.isClient($0) ? nil : $0 }
-    selection = (chosen ?? roster.ids.first).map(Selection.node)
+
+  private mutating func restoreLessonStage() {
+    workspace.stage = workspace.lessonStage(for: size, in: context)
+    workspace.isSpaceTimeDismissed = false
+    overlay?.partitionEditor?.coveredStage = nil
   }
 
-  /// On a chart of work, the pieces of work are to be followed, and not the messages.
-  func comfortableSpeed(until end: Instant?) -> Speed {
-    let speed = Self.comfortable(for: world, end: end)
-    return context.lessonPanels.contains(.gantt) && speed.simulated(.seconds(1)) < .seconds(1)
-      ? .usual : speed
+  /// Moves the lesson's panel on or off the stage, depending on whether it now fits next to the cluster.
+  private mutating func resize(from oldSize: Size) {
+    let oldStage = workspace.lessonStage(for: oldSize, in: context)
+    if workspace.stage == oldStage, workspace.lessonStage(for: size, in: context) != oldStage {
+      restoreLessonStage()
+      if workspace.focus == oldStage { workspace.focus = workspace.stage }
+    }
+    refreshPanels()
   }
-  /// A speed at which a message can be followed, no faster than the clock, and at which a scripted run takes
-  /// a minute at most.
-  static func comfortable(for world: any World, end: Instant?) -> Speed {
-    let nodes = world.roster.nodes.indices.map { NodeID($0) }
-    // Of a single node all that there is to follow is the way of a call to it and back.
-    let isAlone = nodes.count == 1
-    let ends = isAlone ? Array(world.roster.ids) : nodes
-    let delays = ends.flatMap { from in
-      ends.filter { $0 != from }.map { world.link(from: from, to: $0).delay.typical }
+
+  /// Puts a view on the stage.
+  mutating func stage(_ view: StagedView) {
+    workspace.show(view, in: context)
+    if send(.show(argument: view.argument), to: view.panel) == nil {
+      status = "\(workspace.title(of: view.panel, in: context))."
     }
-    let shortest = Duration.microseconds(max(1_000, delays.min() ?? 1_000))
-    // Where all messages take less than 1 ms, nobody follows them: such a model is about hours or months.
-    let isTooQuick = delays.max().map { $0 < 1_000 } ?? false
-    var speed = isTooQuick ? .usual : Speed.showing(shortest, for: .milliseconds(isAlone ? 500 : 200))
-    while speed.simulated(.seconds(1)) > .seconds(1) { speed = speed.slower }
-    if let end {
-      while speed.simulated(.seconds(60)) < end - .zero, speed != speed.faster { speed = speed.faster }
-    }
-    return speed
   }
 }

@@ -45,7 +45,7 @@ package enum Setting: Hashable, Sendable {
 
   /// Returns the keywords that the named setting accepts, for the help pages.
   package static func values(of name: String) -> [String] {
-    ViewCommand.continuations(after: "set \(name) ").compactMap { continuation in
+    CommandParser.continuations(after: "set \(name) ").compactMap { continuation in
       if case .word(let word) = continuation { word } else { nil }
     }
   }

@@ -59,7 +59,9 @@ package struct App {
   /// Whether a run is playing, which means that frames have to be drawn even without input.
   package var isMoving: Bool { !jobs.isRunning && play?.isMoving == true }
   /// Whether the run has work left for `work()`.
-  package var isWorking: Bool { !jobs.isRunning && (play?.isWorking == true || play?.isReading == true) }
+  package var isWorking: Bool {
+    !jobs.isRunning && (play?.isWorking == true || play?.isLoadingPanels == true)
+  }
   var isAuthoring: Bool { authoredFile != nil }
   /// Whether keys are queued instead of handled.
   private var isBusy: Bool { jobs.isRunning || play?.isWorking == true }
@@ -85,7 +87,7 @@ package struct App {
     show(Launch(play: Play(Session(scenario)), destination: .newFile(named: name)))
     guard let end else { return }
     _ = updatePlay { play in
-      play.show(playedTo: end)
+      play.preloadScript(until: end)
       return []
     }
   }
@@ -123,7 +125,7 @@ package struct App {
   /// Cancels any job, and ends the recording of the run on the screen.
   package mutating func close() {
     jobs.cancel()
-    screen.updatePlay { if !$0.isReplay, $0.hasBegun { $0.finish() } }
+    screen.updatePlay { if !$0.player.mode.isReplay, $0.player.hasActivity { $0.player.session.finish() } }
     save()
     recorder.close()
   }
@@ -136,7 +138,7 @@ package struct App {
 
   private var launcher: Launcher { Launcher(files: files, shelf: shelf, progress: tracker.progress) }
 
-  private mutating func load(_ job: @escaping Launcher.Job) {
+  private mutating func load(_ job: @escaping Launcher.Loading) {
     _ = startJob(job) { app, result in
       switch result {
       case .success(let launch): app.show(launch)
@@ -150,13 +152,13 @@ package struct App {
     close()
     var play = launch.play
     if let notice, case .newFile? = launch.destination { play.status = notice }
-    if let speed = settings.speed { play.speed = speed }
+    if let speed = settings.speed { play.player.speed = speed }
     if let stamps = settings.stamps, play.lesson?.layout.stamps == nil {
       play.send(.stampsChanged(stamps), to: .spaceTime)
     }
     // A preview doesn't lead on to another lesson.
     if play.authoring == nil, let id = play.lesson?.lesson.header.id {
-      play.following = shelf.sequel(of: id, progress: tracker.progress, onFastTrack: menu.isTrackOnly)
+      play.nextLesson = shelf.sequel(of: id, progress: tracker.progress, onFastTrack: menu.isTrackOnly)
     }
     tracker.startTracking(play.lesson)
     if let destination = launch.destination { recorder.start(destination, for: &play) }
@@ -234,7 +236,7 @@ package struct App {
       jobs.queuedKeys = []
       jobs.cancel()
       if play?.isWorking == true { return updatePlay { $0.update(key) } }
-      screen.updatePlay { $0.isPlaying = false }
+      screen.updatePlay { $0.player.isPlaying = false }
       if wasRunning { report("Canceled. Nothing was changed.") }
     case .mouse, .resize, .terminated: break
     default: jobs.queuedKeys.append(key)
@@ -257,9 +259,9 @@ package struct App {
 
   private mutating func finishUpdate(_ requests: [Request], previousEnd: Instant) -> Outcome {
     screen.updatePlay { play in
-      play.openPasted()
+      play.openNextPastedLine()
       // Playback records its position periodically, but no frame follows a step, so record it now.
-      if !play.isReplay, play.session.end > previousEnd { play.noteReached() }
+      if play.session.end > previousEnd { play.player.recordPosition() }
     }
     save()
     return perform(requests)
@@ -296,8 +298,8 @@ package struct App {
     } then: { app, _, _ in
       if isLongTask {
         app.screen.updatePlay { play in
-          play.openPasted()
-          if !play.isWorking, !play.isReplay { play.noteReached() }
+          play.openNextPastedLine()
+          if !play.isWorking { play.player.recordPosition() }
         }
       }
       app.invalidateFrame()
@@ -307,7 +309,7 @@ package struct App {
   }
 
   /// Tells the run how much wall-clock time the last slices of `work()` took.
-  mutating func note(workTime: Duration) { screen.updatePlay { $0.worked(for: workTime) } }
+  mutating func note(workTime: Duration) { screen.updatePlay { $0.note(workTime: workTime) } }
 
   /// Tells the run how long it's been since the last key.
   mutating func note(idle: Duration) { screen.updatePlay { $0.note(idle: idle) } }
@@ -334,9 +336,9 @@ package struct App {
   private mutating func save() {
     let isPreview = isAuthoring
     screen.updatePlay { play in
-      let lines = play.takeLines()
+      let lines = play.player.session.takeLines()
       guard !isPreview else { return }
-      if !play.isReplay { recorder.append(lines, of: &play) }
+      if !play.player.mode.isReplay { recorder.append(lines, of: &play) }
       if let lesson = play.lesson, let message = tracker.record(lesson, in: shelf) { play.status = message }
     }
   }
@@ -345,10 +347,10 @@ package struct App {
 
   /// Runs `work` in the background if there's an event loop to keep responsive, and otherwise synchronously.
   private mutating func startJob<Product: Sendable>(
-    _ work: @escaping @Sendable (TaskProgress) -> Product,
+    _ work: @escaping @Sendable (JobProgress) -> Product,
     then completion: @escaping (inout App, Product) -> Outcome
   ) -> Outcome {
-    guard let longestWait = jobs.longestWait else { return completion(&self, work(TaskProgress())) }
+    guard let longestWait = jobs.longestWait else { return completion(&self, work(JobProgress())) }
     jobs.start(work, then: completion)
     return finishJob(within: longestWait) ?? .proceed
   }
@@ -370,7 +372,7 @@ package struct App {
       play.progress = progress
       let product = change(&play)
       // Evaluate these now, so the next frame doesn't stall.
-      play.lesson?.readLiveValues(in: play.session)
+      play.player.changeLesson { $0.readLiveValues(in: $1) }
       return (play, product)
     } then: { app, result in
       var play = result.play
@@ -484,7 +486,7 @@ package struct App {
     let rect = Rect(canvas.size)
     switch screen {
     case .menu: menu.draw(on: &canvas, in: rect, theme: theme)
-    case .play(let play): play.draw(on: &canvas, theme: theme, cache: frames.diagram)
+    case .play(let play): PlayScreen(play, theme: theme, cache: frames.diagram).draw(on: &canvas)
     case .review(let review): ReviewPane(review, theme: theme).draw(on: &canvas, in: rect)
     }
     // A long task shows its own progress.

@@ -89,7 +89,7 @@ package struct EventLoop {
     if app.isMoving { return max(.zero, frameInterval - (.now - lastIteration)) }
     if needsFrame { return frameInterval }
     if app.isAuthoring { return Self.filePollInterval }
-    return app.play?.waitsForIdle == true && idleTime < Self.longestIdleTime ? Self.idlePollInterval : nil
+    return app.play?.mayOfferHint == true && idleTime < Self.longestIdleTime ? Self.idlePollInterval : nil
   }
 
   /// Handles every key that's waiting, so that a burst of keys costs only one frame.

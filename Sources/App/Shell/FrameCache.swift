@@ -37,11 +37,11 @@ struct FrameCache {
       return nil
     }
     // Other views also animate, but don't support partial redraws.
-    guard play.context.home == .diagram, play.comparing == nil else { return nil }
+    guard play.context.home == .diagram, !play.player.mode.isComparing else { return nil }
     canvas.dirtyRows = .none
     if clusterAge < Self.clusterInterval, diagram.redraw(play.world, on: &canvas) { return canvas }
     clusterAge = .zero
-    play.drawCluster(on: &canvas, theme: theme, cache: diagram)
+    PlayScreen(play, theme: theme, cache: diagram).redrawDiagrams(on: &canvas)
     return canvas
   }
 }

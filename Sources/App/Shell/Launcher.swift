@@ -12,7 +12,7 @@ struct Launch: Sendable {
 /// Prepares runs from lessons, systems and recordings. It reads files, but changes nothing.
 struct Launcher {
   /// The slow part of a launch, which can run in the background.
-  typealias Job = @Sendable (TaskProgress) -> Result<Launch, StoreError>
+  typealias Loading = @Sendable (JobProgress) -> Result<Launch, StoreError>
 
   /// Thrown if a chapter has no test-out.
   struct NoTestOut: Error {
@@ -24,7 +24,7 @@ struct Launcher {
   let progress: Progress
 
   /// Prepares a lesson at a step. The default is the step where the learner left off, or else the first.
-  func lesson(_ name: String, step: String?) throws -> Job {
+  func lesson(_ name: String, step: String?) throws -> Loading {
     let lesson = try shelf.lesson(name)
     let id = lesson.header.id
     let savedStep = progress.step(in: id)
@@ -46,7 +46,7 @@ struct Launcher {
   /// Prepares to continue a recording where it stopped. The job fails if the text has errors.
   ///
   /// - Throws: `StoreError` if the file can't be read.
-  func recording(at path: String) throws -> Job {
+  func recording(at path: String) throws -> Loading {
     let text = try files.text(ofRecording: path)
     return { [shelf, progress] task in
       task.begin("Replaying the run to where you left off")

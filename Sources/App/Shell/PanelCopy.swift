@@ -12,7 +12,7 @@ struct PanelCopy {
     var play = play
     play.overlay = nil
     var canvas = Canvas(size)
-    play.draw(on: &canvas, theme: theme)
+    PlayScreen(play, theme: theme).draw(on: &canvas)
     let rows = canvas.part(rect.height > 2 ? rect.inset(by: 1) : rect).rows
     self.panel = panel
     lines = rows.map { String($0.reversed().drop { $0 == " " }.reversed()) }

@@ -55,26 +55,26 @@ struct Recorder {
         }
       case .copy(let path):
         // The whole recording already includes the pending lines.
-        _ = play.takeLines()
-        state = .writing(try files.next(after: path, play.wholeRecording()))
+        _ = play.player.session.takeLines()
+        state = .writing(try files.next(after: path, play.player.fullRecording()))
       }
     } catch { fail(with: error, in: &play) }
   }
 
   /// Appends the lines that a run has produced since the last call.
   mutating func append(_ lines: [String], of play: inout Play) {
-    if let storageProblem, !lines.isEmpty, play.hasBegun { failure = storageProblem }
+    if let storageProblem, !lines.isEmpty, play.player.hasActivity { failure = storageProblem }
     do throws(StoreError) {
       switch state {
       case .stopped: break
-      case .buffering(let name, let bufferedLines) where play.hasBegun:
+      case .buffering(let name, let bufferedLines) where play.player.hasActivity:
         let file = try files.newRecording(of: name)
         try write(bufferedLines + lines, to: file)
       case .buffering(let name, let bufferedLines):
         state = .buffering(name: name, lines: bufferedLines + lines)
       case .writing where lines.isEmpty: break
       case .writing(let file) where file.isFull:
-        state = .writing(try files.next(after: file.path, play.wholeRecording()))
+        state = .writing(try files.next(after: file.path, play.player.fullRecording()))
         file.close()
       case .writing(let file): try write(lines, to: file)
       }
@@ -86,7 +86,7 @@ struct Recorder {
     timeSinceCheckpoint += elapsed
     guard timeSinceCheckpoint >= Self.checkpointInterval || !play.isMoving else { return }
     timeSinceCheckpoint = .zero
-    if !play.isReplay { play.noteReached() }
+    play.player.recordPosition()
   }
 
   mutating func close() {

@@ -82,13 +82,14 @@ struct Resumption: Sendable {
 
 extension Play {
   fileprivate mutating func announce(_ message: String, hint: String? = nil) {
-    say(message, hint: hint)
+    show(.message(message, hint: hint))
     resumeNotice = message
   }
 
   fileprivate mutating func restartStep(from scenario: Scenario) {
-    session.begin(scenario, name: session.name)
-    lesson?.open(page: 0, in: &session, afresh: true)
-    turnPage()
+    turnPage { lesson, session in
+      session.begin(scenario, name: session.name)
+      lesson.open(page: 0, in: &session, afresh: true)
+    }
   }
 }

@@ -68,7 +68,7 @@ package struct Direction: Hashable, Sendable {
 package struct Scene: Sendable {
   package var shape: Shape
 
-  /// The field that determines a node's color, such as Raft's term.
+  /// The field that determines a node's color, such as its term.
   package let epoch: String?
 
   /// The field that's drawn as a `Strip`, such as a log.

@@ -1,52 +1,66 @@
 import TUI
 
-/// The keys, filtered by what is typed; or the card of what nodes can and cannot do.
+/// The help dialog: a searchable list of keys or commands, or a summary of what nodes can and can't do.
 package struct HelpPane: Pane {
+  /// A key, a command or a glossary term.
   package struct Row: Equatable, Sendable {
     package var keys: String
     package var title: String
-    /// The line that does the same now, or an example of one.
+    /// The command line that does the same thing right now, or else a typical one.
     package var command: String
     package var isExample: Bool
-    /// Why it does nothing now; nil where it works.
-    package var disabled: String?
-    /// For a word: the lesson that teaches it.
-    package var teacher: String?
-    /// What stands above it, where it is the first of its kind.
+    /// Why it can't be used right now; nil if it can.
+    package var refusal: String?
+    /// For a glossary term, the lesson that teaches it.
+    package var teachingLesson: String?
+    /// The heading above the row, if it's the first in its section.
     package var heading: String?
+
     package init(
-      _ keys: String, _ title: String, command: String = "", isExample: Bool = false, disabled: String? = nil,
+      _ keys: String, _ title: String, command: String = "", isExample: Bool = false, refusal: String? = nil,
       heading: String? = nil
     ) {
       self.keys = keys
       self.title = title
       self.command = command
-      self.disabled = disabled
+      self.refusal = refusal
       self.isExample = isExample
       self.heading = heading
     }
-    /// For a list: the line, or one of many.
-    var line: String { command.isEmpty ? "" : isExample ? "e.g. :\(command)" : ":\(command)" }
+
+    /// The command as the list shows it.
+    var commandLabel: String {
+      if command.isEmpty { return "" }
+      return isExample ? "e.g. :\(command)" : ":\(command)"
+    }
   }
-  /// The palette lists all commands, and everything that is typed there looks for one.
-  package enum Page: Hashable, Sendable { case keys, machine, palette }
+
+  /// What the dialog shows.
+  package enum Page: Hashable, Sendable {
+    case keys
+    /// The facts that hold for every node.
+    case machine
+    /// All commands, ranked by how well they match the filter.
+    case palette
+  }
+
   package var page: Page
-  /// Those that the filter leaves.
+  /// The rows that match the filter.
   package var rows: [Row]
   package var filter: String
-  package var selected: Int
+  package var selectedIndex: Int
   package var theme: Theme
 
-  package init(_ rows: [Row], filter: String = "", selected: Int = 0, page: Page = .keys, theme: Theme) {
+  package init(_ rows: [Row], filter: String = "", selectedIndex: Int = 0, page: Page = .keys, theme: Theme) {
     self.rows = rows
     self.filter = filter
-    self.selected = selected
+    self.selectedIndex = selectedIndex
     self.page = page
     self.theme = theme
   }
 
-  /// What a node is, in this program and outside of it.
-  package static let machine = [
+  /// The system model: what holds for every node, both here and in real life.
+  package static let machineFacts = [
     "A node handles one thing at a time: a message, a timer, or a request.",
     "It knows only its memory, its disk, its own clock, and what it has received.",
     "A message can arrive late, twice, out of order, or never.",
@@ -57,9 +71,9 @@ package struct HelpPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
-      // A list of a hundred rows takes what a large screen has; six sentences read best in short lines.
+      // The long list grows with the screen, but the six facts read best in short lines.
       let isList = page != .machine
-      // What would be left beside it of a small screen nobody could read.
+      // On a small screen, a margin would only show unreadable slivers of the panels.
       let width = rect.width < 100 ? rect.width : min(124, max(90, rect.width - 30))
       let box = rect.centred(Size(isList ? width : 76, isList ? min(40, max(22, rect.height - 10)) : 22))
       switch page {
@@ -73,106 +87,96 @@ package struct HelpPane: Pane {
   // MARK: Keys
 
   private func drawKeys(on canvas: inout Canvas, in box: Rect) {
-    // Once something is typed, m is a letter of it.
-    let machine = filter.isEmpty && page == .keys ? ["m the machine"] : []
+    // Once the filter has text, m is just another letter.
+    let machineKey = filter.isEmpty && page == .keys ? ["m the machine"] : []
     let purpose = page == .keys ? "filter" : "find"
-    let keys = ["Esc closes", "Enter runs it", "type to \(purpose)"] + machine
-    let right = rows.isEmpty ? "" : "\(min(selected, rows.count - 1) + 1) of \(rows.count)"
+    let keys = ["Esc closes", "Enter runs it", "type to \(purpose)"] + machineKey
+    let position = rows.isEmpty ? "" : "\(min(selectedIndex, rows.count - 1) + 1) of \(rows.count)"
     let title = page == .keys ? "Keys" : "Commands"
-    let frame = theme.dialog(title, right: right, note: joined(keys, width: box.width - 6))
+    let frame = theme.dialog(title, right: position, note: joined(keys, width: box.width - 6))
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
-    let room = Rect(x: inside.x, y: inside.y, width: inside.width, height: inside.height)
-    canvas.clipped(to: room) { canvas in
-      let (top, rest) = room.split(top: room.height > 6 ? 1 : 0)
-      let (list, bottom) = rest.split(bottom: room.height > 8 ? 3 : 0)
+    canvas.clipped(to: inside) { canvas in
+      let (top, rest) = inside.split(top: inside.height > 6 ? 1 : 0)
+      let (list, bottom) = rest.split(bottom: inside.height > 8 ? 3 : 0)
       drawFilter(on: &canvas, in: top)
       drawList(on: &canvas, in: list)
-      drawFoot(on: &canvas, in: bottom)
+      drawFooter(on: &canvas, in: bottom)
     }
   }
+
   private func drawFilter(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
-    let invitation = page == .keys ? "type a key, or a term from the screen" : "type a few letters"
-    let words = filter.isEmpty ? Span(invitation, theme.style(.muted)) : Span(filter)
+    let placeholder = page == .keys ? "type a key, or a term from the screen" : "type a few letters"
+    let text = filter.isEmpty ? Span(placeholder, theme.style(.muted)) : Span(filter)
     canvas.write(
-      [Span("find ", theme.style(.accent)), words], at: Point(rect.x + 2, rect.y), width: rect.width - 3)
+      [Span("find ", theme.style(.accent)), text], at: Point(rect.x + 2, rect.y), width: rect.width - 3)
   }
+
   private func drawList(on canvas: inout Canvas, in rect: Rect) {
     if rows.isEmpty {
-      let words = "No matches. Press Backspace to edit your search."
-      canvas.write([Span(words, theme.style(.muted))], at: Point(rect.x + 2, rect.y), width: rect.width - 3)
+      let text = "No matches. Press Backspace to edit your search."
+      canvas.write([Span(text, theme.style(.muted))], at: Point(rect.x + 2, rect.y), width: rect.width - 3)
     }
     let keyWidth = min(14, rows.map(\.keys.columns).max() ?? 0)
-    let longest = max(46, rows.map(\.title.columns).max() ?? 0)
-    let titleWidth = min(rect.width - keyWidth - 5, min(longest, max(46, rect.width - keyWidth - 46)))
-    // Where a command would be cut to nothing it is said below the list only.
-    let showsLines = rect.width - keyWidth - titleWidth - 7 >= 12
+    let longestTitle = max(46, rows.map(\.title.columns).max() ?? 0)
+    let titleWidth = min(rect.width - keyWidth - 5, min(longestTitle, max(46, rect.width - keyWidth - 46)))
+    // If the commands would be truncated beyond use, only the selected one is shown, below the list.
+    let showsCommands = rect.width - keyWidth - titleWidth - 7 >= 12
     let lines = lines
-    let chosen = lines.firstIndex(of: .row(selected)) ?? 0
-    let top = max(0, min(chosen - rect.height / 2, lines.count - rect.height))
+    let selectedLine = lines.firstIndex(of: .row(selectedIndex)) ?? 0
+    let top = max(0, min(selectedLine - rect.height / 2, lines.count - rect.height))
     for (offset, line) in lines.dropFirst(top).prefix(rect.height).enumerated() {
       let y = rect.y + offset
       guard case .row(let index) = line else {
-        if case .heading(let words) = line {
+        if case .heading(let text) = line {
           canvas.write(
-            [Span(words, theme.style(.accent))], at: Point(rect.x + 2, y), width: rect.width - 3)
+            [Span(text, theme.style(.accent))], at: Point(rect.x + 2, y), width: rect.width - 3)
         }
         continue
       }
       let row = rows[index]
-      let isSelected = index == selected
-      let fill = isSelected ? theme.style(.selection) : nil
-      if let fill {
-        canvas.fill(Rect(x: rect.x, y: y, width: rect.width, height: 1), with: Cell(" ", fill))
-        canvas[Point(rect.x, y)] = Cell(theme.glyph(.selection), fill)
+      let isSelected = index == selectedIndex
+      let highlight = isSelected ? theme.style(.selection) : nil
+      if let highlight {
+        canvas.fill(Rect(x: rect.x, y: y, width: rect.width, height: 1), with: Cell(" ", highlight))
+        canvas[Point(rect.x, y)] = Cell(theme.glyph(.selection), highlight)
         canvas.rest(at: Point(rect.x, y))
       }
-      let title = fill ?? (row.disabled == nil ? .plain : theme.style(.muted))
+      let titleStyle = highlight ?? (row.refusal == nil ? .plain : theme.style(.muted))
       let spans = [
-        // A word has no key, and its sentence needs the room.
+        // A glossary term has no key, and its definition needs the space.
         Span(
-          row.teacher == nil ? row.keys.fitted(to: keyWidth).padded(to: keyWidth + 2) : "",
-          fill ?? keyStyle(row)),
+          row.teachingLesson == nil ? row.keys.fitted(to: keyWidth).padded(to: keyWidth + 2) : "",
+          highlight ?? keyStyle(row)),
         Span(
-          row.title.fitted(to: row.command.isEmpty || !showsLines ? rect.width : titleWidth)
-            .padded(to: titleWidth + 2), title),
-        Span(showsLines ? row.line : "", fill ?? theme.style(.muted)),
+          row.title.fitted(to: row.command.isEmpty || !showsCommands ? rect.width : titleWidth)
+            .padded(to: titleWidth + 2), titleStyle),
+        Span(showsCommands ? row.commandLabel : "", highlight ?? theme.style(.muted)),
       ]
       canvas.write(spans, at: Point(rect.x + 2, y), width: rect.width - 3)
     }
   }
-  /// What the list has, from the top.
+
+  /// One line of the scrolling list.
   private enum Line: Equatable { case blank, heading(String), row(Int) }
+
   private var lines: [Line] {
     rows.indices.flatMap { index -> [Line] in
       guard let heading = rows[index].heading else { return [.row(index)] }
       return (index == 0 ? [] : [.blank]) + [.heading(heading), .row(index)]
     }
   }
+
   private func keyStyle(_ row: Row) -> Style {
-    row.disabled == nil ? theme.style(.focusedFrame) : theme.style(.muted)
+    row.refusal == nil ? theme.style(.focusedFrame) : theme.style(.muted)
   }
 
-  /// Why the selected key does nothing now, and what the signs mean.
-  private func drawFoot(on canvas: inout Canvas, in rect: Rect) {
+  /// Draws a note about the selected row, and the legend for the screen's symbols.
+  private func drawFooter(on canvas: inout Canvas, in rect: Rect) {
     guard rect.height >= 3, rect.width > 4 else { return }
     for x in rect.x..<rect.maxX { canvas[Point(x, rect.y)] = Cell("─", theme.style(.frame)) }
-    if rows.indices.contains(selected), let reason = rows[selected].disabled {
-      canvas.write(
-        [Span("not now: ", theme.style(.waiting)), Span(reason)], at: Point(rect.x + 2, rect.y + 1),
-        width: rect.width - 3)
-    } else if rows.indices.contains(selected), let teacher = rows[selected].teacher {
-      canvas.write(
-        [Span("The lesson \(teacher) covers this term.", theme.style(.muted))],
-        at: Point(rect.x + 2, rect.y + 1), width: rect.width - 3)
-    } else if rows.indices.contains(selected) {
-      let row = rows[selected]
-      let how = row.command.isEmpty ? "." : row.isExample ? ", or type something like " : ", or type "
-      canvas.write(
-        [
-          Span("Press Enter to run it\(how)", theme.style(.muted)),
-          Span(row.command.isEmpty ? "" : ":" + row.command),
-        ], at: Point(rect.x + 2, rect.y + 1), width: rect.width - 3)
+    if let row = rows[ifPresent: selectedIndex] {
+      canvas.write(note(about: row), at: Point(rect.x + 2, rect.y + 1), width: rect.width - 3)
     }
     let legend: [(Glyph, Role, String)] = [
       (.done, .good, "done"), (.open, .text, "open"), (.message, .activeWire, "message"),
@@ -188,24 +192,33 @@ package struct HelpPane: Pane {
     canvas.write(spans, at: Point(rect.x + 2, rect.y + 2), width: rect.width - 3)
   }
 
+  private func note(about row: Row) -> [Span] {
+    let muted = theme.style(.muted)
+    if let refusal = row.refusal { return [Span("not now: ", theme.style(.waiting)), Span(refusal)] }
+    if let lesson = row.teachingLesson { return [Span("The lesson \(lesson) covers this term.", muted)] }
+    if row.command.isEmpty { return [Span("Press Enter to run it.", muted)] }
+    let alternative = row.isExample ? "or type something like" : "or type"
+    return [Span("Press Enter to run it, \(alternative) ", muted), Span(":" + row.command)]
+  }
+
   // MARK: The machine
 
   private func drawMachine(on canvas: inout Canvas, in box: Rect) {
-    func set(_ isRoomy: Bool) -> TextRows {
+    func typeset(isSpaced: Bool) -> TextRows {
       var text = TextRows(width: max(1, box.width - 6), theme: theme)
       text.add("What's true of every node here, and of every real machine", style: theme.style(.accent))
-      for (index, sentence) in Self.machine.enumerated() {
-        if isRoomy { text.gap() }
+      for (index, sentence) in Self.machineFacts.enumerated() {
+        if isSpaced { text.gap() }
         text.add(sentence, lead: [Span("\(index + 1)  ", theme.style(.focusedFrame))])
       }
       return text
     }
-    let roomy = set(true)
-    let text = roomy.rows.count + 2 <= box.height ? roomy : set(false)
+    let spaced = typeset(isSpaced: true)
+    let text = spaced.rows.count + 2 <= box.height ? spaced : typeset(isSpaced: false)
     let box = box.centred(Size(box.width, text.rows.count + 2))
     let frame = theme.dialog("The machine", note: joined(["Esc closes", "m keys"], width: box.width - 6))
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
-    let place = Rect(x: inside.x + 2, y: inside.y, width: inside.width - 3, height: inside.height)
-    canvas.clipped(to: place) { canvas in text.draw(on: &canvas, in: place) }
+    let content = Rect(x: inside.x + 2, y: inside.y, width: inside.width - 3, height: inside.height)
+    canvas.clipped(to: content) { canvas in text.draw(on: &canvas, in: content) }
   }
 }

@@ -148,6 +148,11 @@ package struct StagedView: Hashable, Sendable {
   package let panel: PanelID
   package var argument = ""
 
+  package init(panel: PanelID, argument: String = "") {
+    self.panel = panel
+    self.argument = argument
+  }
+
   package static let cluster = StagedView(panel: .diagram)
   package static let spaceTime = StagedView(panel: .spaceTime)
 

@@ -106,7 +106,7 @@ enum CommandsHelp {
       """)
     page.list(lines(beginningWith: CommandText.names) { !isSetting($0) })
     page.say("These commands change what you see, how time passes, or your place in a lesson:")
-    page.list(lines(beginningWith: ViewCommand.names + ["set"]) { $0.first != "set" || isSetting($0) })
+    page.list(lines(beginningWith: CommandTable.names + ["set"]) { $0.first != "set" || isSetting($0) })
   }
 
   /// Returns a table row for each distinct example of these commands in `CommandTable`, in the order of
@@ -116,14 +116,14 @@ enum CommandsHelp {
   ) -> [(String, String)] {
     var seenCommands: Set<String> = []
     return names.flatMap { name in
-      CommandTable.rows.compactMap { row in
-        let words = row.command.split(separator: " ")
+      CommandTable.bindings.compactMap { binding in
+        let words = binding.example.split(separator: " ")
         guard words.first.map(String.init) == name, isIncluded(words),
-          seenCommands.insert(row.command).inserted
+          seenCommands.insert(binding.example).inserted
         else {
           return nil
         }
-        return (row.command, row.title + (row.key.isEmpty ? "" : " (`\(row.key)`)"))
+        return (binding.example, binding.help + (binding.keys.first.map { " (`\($0)`)" } ?? ""))
       }
     }
   }

@@ -10,9 +10,9 @@ enum KeysHelp {
       These keys work during a run. Press `?` to see them on screen; the footer shows the ones that are \
       useful right now. `netsplit keys` lists the command behind each key.
       """)
-    for (title, rows) in sections {
+    for (title, bindings) in sections {
       page.section(title)
-      page.list(rows.map { ($0.keys.map(\.description).joined(separator: " "), $0.title) })
+      page.list(bindings.map { ($0.keys.map(\.description).joined(separator: " "), $0.help) })
     }
     course(&page)
     asking(&page)
@@ -24,19 +24,19 @@ enum KeysHelp {
   }
 
   /// The global keys, grouped by topic, followed by each panel's own keys.
-  private static var sections: [(title: String, rows: [TableRow])] {
-    var sections: [(title: String, rows: [TableRow])] = []
-    for row in CommandTable.rows where !row.keys.isEmpty {
+  private static var sections: [(title: String, bindings: [Binding])] {
+    var sections: [(title: String, bindings: [Binding])] = []
+    for binding in CommandTable.bindings where !binding.keys.isEmpty {
       let title =
-        row.panel.map { "In the \($0.rawValue) panel" }
-        ?? CommandTable.heading(of: row.action)
+        binding.panel.map { "In the \($0.rawValue) panel" }
+        ?? binding.topic
       if let index = sections.firstIndex(where: { $0.title == title }) {
-        sections[index].rows.append(row)
+        sections[index].bindings.append(binding)
       } else {
-        sections.append((title, [row]))
+        sections.append((title, [binding]))
       }
     }
-    return sections.filter { $0.rows[0].panel == nil } + sections.filter { $0.rows[0].panel != nil }
+    return sections.filter { $0.bindings[0].panel == nil } + sections.filter { $0.bindings[0].panel != nil }
   }
 
   private static func course(_ page: inout HelpPage) {

@@ -29,13 +29,13 @@ struct Conversation {
     var dialogue = self.lesson
     let stopSignal = StopSignal()
     var input = InputLines()
-    tell(dialogue.begin(reason.map { "(No screen: \($0).)" }))
+    tell(dialogue.start(notice: reason.map { "(No screen: \($0).)" }))
     var isAtPrompt = true
     while !dialogue.isOver, stopSignal.received == nil {
       say("\n> ", ending: "")
       guard let line = input.next() else { break }
       if !isTyped { say(dialogue.echo(line)) }
-      tell(dialogue.take(line))
+      tell(dialogue.respond(to: line))
       isAtPrompt = !dialogue.isOver
     }
     // Discard any unread pasted text, or the shell would run it.

@@ -19,9 +19,9 @@ struct KeysCommand: ParsableCommand {
   }
 
   func run() throws {
-    let rows = CommandTable.rows.map {
+    let rows = CommandTable.bindings.map {
       Row(
-        keys: $0.keys.map(\.description), title: $0.title, command: $0.command, panel: $0.panel?.rawValue)
+        keys: $0.keys.map(\.description), title: $0.help, command: $0.example, panel: $0.panel?.rawValue)
     }
     if json {
       try printJSON(rows)

@@ -1,0 +1,103 @@
+import Engine
+import TUI
+import Views
+
+/// A way to give a command: an entry in the help and the palette, and usually a key.
+package struct Binding: Sendable {
+  package let keys: [Key]
+  /// What it does, as the help puts it.
+  package let help: String
+  /// A typical command line with the same effect; empty if there is none.
+  package let example: String
+  /// The panel that must have focus; nil if the keys work everywhere.
+  package internal(set) var panel: PanelID?
+  /// The title of the topic that lists it.
+  package internal(set) var topic = ""
+
+  private(set) var traits: CommandTraits
+  /// Returns the command to run right now; nil if there's nothing to act on.
+  let command: @Sendable (Play) -> (any UserCommand)?
+  /// Returns the footer's label for the first key, or nil to leave the key out for now.
+  private(set) var label: (@Sendable (Play) -> String?)?
+  /// Return the help and the example for a particular run, or nil to use the general ones.
+  private(set) var tailoredHelp: @Sendable (Play) -> String? = { _ in nil }
+  private(set) var tailoredExample: @Sendable (Play) -> String? = { _ in nil }
+
+  private let worldVerb: String?
+  private var requirement: @Sendable (Play) -> Refusal? = { _ in nil }
+
+  /// Binds keys to a command that depends on the state of the run.
+  ///
+  /// - Parameters:
+  ///   - keys: The names of the keys, separated by spaces.
+  ///   - label: A word or two for the footer; nil to leave the key out of it.
+  ///   - traits: When the binding is available. By default, that's whenever its example is.
+  init(
+    _ keys: String, _ help: String, label: String? = nil, example: String, traits: CommandTraits? = nil,
+    command: @escaping @Sendable (Play) -> (any UserCommand)?
+  ) {
+    let exampleCommand = try? CommandParser.parseNamed(example)
+    let firstWord = String(example.prefix { $0 != " " })
+    self.keys = Key.list(keys)
+    self.help = help
+    self.example = example
+    self.traits = traits ?? exampleCommand?.traits ?? []
+    self.command = command
+    if let label { self.label = { _ in label } }
+    worldVerb = exampleCommand == nil && CommandText.names.contains(firstWord) ? firstWord : nil
+  }
+
+  /// Binds keys to a fixed command. The example defaults to the command's own text.
+  init(
+    _ keys: String, _ help: String, label: String? = nil, example: String? = nil, _ command: some UserCommand
+  ) {
+    let example = example ?? (command as? any NamedCommand)?.text ?? ""
+    self.init(keys, help, label: label, example: example, traits: command.traits) { _ in command }
+  }
+
+  /// Returns a help entry without a key, which opens the prompt with the start of a command.
+  static func prompt(_ prefix: String, _ help: String, example: String) -> Binding {
+    Binding("", help, example: example) { _ in OpenPromptCommand(text: prefix) }
+  }
+
+  /// Returns a help entry without a key, which runs a command.
+  static func keyless(_ help: String, _ command: some NamedCommand) -> Binding { Binding("", help, command) }
+
+  /// Returns why the binding can't be used right now, or nil if it can.
+  func refusal(in play: Play) -> Refusal? {
+    let command = command(play)
+    let traits = traits.union(command?.traits.intersection(.changesRun) ?? [])
+    return play.player.refusal(traits: traits, worldVerb: command?.worldVerb ?? worldVerb)
+      ?? requirement(play)
+  }
+
+  // MARK: Modifiers
+
+  /// Adds a requirement of the binding's own, which is checked after those of the mode.
+  func refused(_ requirement: @escaping @Sendable (Play) -> Refusal?) -> Binding {
+    modified { $0.requirement = requirement }
+  }
+
+  func adding(_ traits: CommandTraits) -> Binding { modified { $0.traits.formUnion(traits) } }
+
+  func withLabel(_ label: @escaping @Sendable (Play) -> String?) -> Binding { modified { $0.label = label } }
+
+  func withHelp(_ help: @escaping @Sendable (Play) -> String?) -> Binding {
+    modified { $0.tailoredHelp = help }
+  }
+
+  func withExample(_ example: @escaping @Sendable (Play) -> String?) -> Binding {
+    modified { $0.tailoredExample = example }
+  }
+
+  func modified(_ change: (inout Binding) -> Void) -> Binding {
+    var binding = self
+    change(&binding)
+    return binding
+  }
+}
+
+extension Key {
+  /// Parses key names that are separated by spaces, such as `g home`.
+  static func list(_ names: String) -> [Key] { names.split(separator: " ").compactMap { Key(String($0)) } }
+}

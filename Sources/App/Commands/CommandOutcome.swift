@@ -1,0 +1,99 @@
+import Lessons
+import TUI
+import Views
+
+/// What came of a command. The screen and plain mode each put it into words.
+enum CommandOutcome: Sendable {
+  /// An informational message that nothing needs to tell apart from any other.
+  case status(StatusLine)
+  /// The command had nothing to act on, and any explanation has already been shown.
+  case ignored
+  /// The command's syntax or arguments were wrong.
+  case invalid(String)
+  /// The mode rules out a command.
+  case refused(Refusal, command: String)
+  /// A key or a help entry can't be used right now.
+  case unavailable(Refusal, key: Key?)
+
+  /// The playhead is at an event, which should be described.
+  case lastEvent
+  /// A seek has finished.
+  case arrival
+  /// No more events can happen. The message applies unless the simulation has a reason of its own.
+  case stalled(String)
+  /// One of the lesson's watches paused the run.
+  case alert(String)
+  /// The lesson's goal was reached, by a change to the run or by a claim about it.
+  case goalReached(byClaim: Bool)
+  /// The parts of a goal, and what last changed each of them.
+  case goalBreakdown(GoalBreakdown)
+  case focusChanged
+
+  /// The command needs more input or more time.
+  case present(Overlay, message: String? = nil)
+  /// The command needs something that only `App` can do.
+  case request(Request, confirmation: String? = nil)
+  /// The command stands for another one, which runs in its place.
+  case redirect(any UserCommand)
+
+  /// An informational message. The hint is dropped first when space is short.
+  static func message(_ text: String, hint: String? = nil) -> CommandOutcome {
+    .status(StatusLine(text: text, hint: hint))
+  }
+
+  /// A message that the lesson's page also shows, so that plain mode doesn't have to repeat it.
+  static func reminder(_ text: String) -> CommandOutcome {
+    .status(StatusLine(text: text, repeatsPage: true))
+  }
+
+  /// Whether a lesson's `did(...)` should count the command.
+  var countsAsDone: Bool { if case .ignored = self { false } else { true } }
+
+  /// Whether the command didn't take effect.
+  var isFailure: Bool {
+    switch self {
+    case .ignored, .invalid, .refused, .unavailable: true
+    default: false
+    }
+  }
+
+  /// The overlay that the screen opens.
+  var overlay: Overlay? {
+    switch self {
+    case .present(let overlay, _): overlay
+    case .goalBreakdown(let breakdown): .picker(breakdown.picker)
+    default: nil
+    }
+  }
+
+  /// Returns the screen's wording, or nil to leave the status line as it is.
+  func statusLine(in play: Play) -> StatusLine? {
+    let goalReached = "Goal reached. Press Enter to continue."
+    switch self {
+    case .status(let line): return line
+    case .invalid(let text), .alert(let text): return StatusLine(text: text)
+    case .refused(let refusal, let command): return StatusLine(text: refusal.message(for: command))
+    case .unavailable(let refusal, let key):
+      return StatusLine(text: "\(key?.description ?? "That") \(refusal.reason).")
+    case .lastEvent: return StatusLine(text: play.playhead.lastEvent)
+    case .arrival: return StatusLine(text: play.playhead.arrival)
+    case .stalled(let text): return StatusLine(text: play.playhead.stopReason ?? text)
+    // Keep the explanation of why the claim is right.
+    case .goalReached(byClaim: true): return StatusLine(text: "\(play.status) \(goalReached)")
+    case .goalReached(byClaim: false): return StatusLine(text: goalReached, repeatsPage: true)
+    case .goalBreakdown: return StatusLine(text: "Press Enter to jump to the event that last changed it.")
+    case .focusChanged:
+      let focus = play.workspace.focus
+      let title = play.workspace.title(of: focus, in: play.context)
+      let reminder = focus == .lesson ? nil : play.lesson?.pendingQuestionReminder
+      return StatusLine(text: "\(title) has focus. Use the arrows to move, Z to zoom.\(reminder ?? "")")
+    case .present(_, let text), .request(_, let text): return text.map { StatusLine(text: $0) }
+    case .ignored, .redirect: return nil
+    }
+  }
+}
+
+extension LessonRun {
+  /// A sentence to append while a question waits for an answer. It starts with a space.
+  var pendingQuestionReminder: String? { missing.map { " Question pending: \($0.key) \($0.label)." } }
+}

@@ -1,0 +1,102 @@
+import Engine
+import Views
+
+/// Parses command lines for one run. A line is either a `NamedCommand` or a command for the simulation.
+struct CommandParser {
+  /// The kind of thing that a simulation command acts on.
+  enum Target {
+    case node, link, message
+
+    init?(verb: Substring) {
+      switch verb {
+      case "crash", "restart", "freeze", "thaw", "isolate", "slow", "clock", "fire": self = .node
+      case "cut", "restore", "clog", "link": self = .link
+      case "drop", "duplicate", "hold", "release", "deliver", "corrupt": self = .message
+      default: return nil
+      }
+    }
+  }
+
+  private let text: CommandText
+  private let selection: Selection?
+  private let isDeliveryManual: Bool
+
+  init(_ play: Play) {
+    text = play.text
+    selection = play.selection
+    isDeliveryManual = play.world.isManual
+  }
+
+  /// Parses a line. The column of an error refers to `insertingSelection(into: line)`.
+  func parse(_ line: String) throws(Diagnostic) -> any UserCommand {
+    if let command = try Self.parseNamed(line) { return command }
+    let line = insertingSelection(into: line)
+    guard isDeliveryManual, line.hasPrefix("deliver ") else { return SubmitCommand(try text.parse(line)) }
+    // A line that names a group delivers several messages.
+    let messages = try text.parseAll(line).compactMap { command in
+      if case .fault(.deliver(let message)) = command { message } else { nil }
+    }
+    return DeliverCommand(messages: messages)
+  }
+
+  /// Inserts the selected node, link or message into a command that needs one but doesn't name any.
+  func insertingSelection(into line: String) -> String {
+    let parts = line.split(separator: " ", maxSplits: 1)
+    guard let verb = parts.first else { return line }
+    let arguments = parts.dropFirst()
+    let firstArgument = arguments.first?.split(separator: " ").first.map(String.init)
+    guard let name = implicitTarget(of: verb, firstArgument: firstArgument) else { return line }
+    return ([verb, name[...]] + arguments).joined(separator: " ")
+  }
+
+  private func implicitTarget(of verb: Substring, firstArgument: String?) -> String? {
+    /// Returns whether the first argument is one that would follow the target, so that none is named.
+    func omitsTarget(keywords: [String]) -> Bool {
+      guard let firstArgument, let first = firstArgument.first else { return true }
+      return keywords.contains(firstArgument) || first.isNumber || first == "+" || first == "-"
+    }
+    switch (Target(verb: verb), selection) {
+    case (.node, .node(let id)):
+      let keywords =
+        verb == "fire" ? text.schema?.timers ?? [] : CrashKind.allCases.map(\.rawValue) + ["for", "drift"]
+      return omitsTarget(keywords: keywords) ? text.print(id) : nil
+    case (.link, .link(let link)):
+      return omitsTarget(keywords: CommandText.linkWords) ? text.print(link.oneWay) : nil
+    case (.message, .message(let name)): return firstArgument == nil ? text.print(name) : nil
+    default: return nil
+    }
+  }
+
+  // MARK: Named commands
+
+  /// Parses a line as a named command. Returns nil if it doesn't start with one.
+  static func parseNamed(_ line: String) throws(Diagnostic) -> (any NamedCommand)? {
+    if let name = line.split(separator: " ").first, let type = CommandTable.namedCommands[String(name)],
+      let command = try type.parse(rawLine: line)
+    {
+      return command
+    }
+    var reader = try TokenReader(line)
+    return try parseNamed(&reader)
+  }
+
+  /// Returns what can follow the start of a named command, in the order in which the parser looks for it.
+  static func continuations(after text: String) -> [Continuation] {
+    guard var reader = try? TokenReader(text, isUnfinished: true) else { return [] }
+    _ = try? parseNamed(&reader)
+    return reader.continuations ?? []
+  }
+
+  private static func parseNamed(_ reader: inout TokenReader) throws(Diagnostic) -> (any NamedCommand)? {
+    guard let name = reader.take(anyOf: [PreferenceCommand.name] + CommandTable.names),
+      let command = try CommandTable.namedCommands[name]?.parse(&reader)
+    else { return nil }
+    try reader.expectEnd()
+    return command
+  }
+}
+
+extension Direction {
+  /// This direction of the link, as commands refer to it.
+  var oneWay: LinkSet { .one(from: from, to: to) }
+}

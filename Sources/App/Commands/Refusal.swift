@@ -1,0 +1,60 @@
+import Engine
+
+/// Why a command or a key can't be used right now.
+enum Refusal: Equatable, Sendable {
+  // The mode rules it out.
+  case comparing
+  case readOnly
+  /// It would reveal more than the node with this name knows.
+  case hidden(from: String)
+  /// The associated text in these two cases is the lesson's own explanation.
+  case awaitingPrediction(String)
+  case notInThisStep(String, allowed: [String])
+
+  // There's nothing for it to act on.
+  case needsNode, needsNonClient, needsLink, needsMessage, needsMessageInFlight
+  case needsLesson, needsSpaceTime
+  case noRequests, noSettings, noHint, nothingToUndo, nothingToRedo
+  case replayIsEarlier, replayIsLater, noReplay
+  /// A panel's own requirement for one of its keys.
+  case panelRequirement(String)
+
+  /// The rest of a sentence that starts with the key or the command.
+  var reason: String {
+    switch self {
+    case .comparing: return "doesn't work while comparing: press Esc first"
+    case .readOnly: return "can't change a recording: press L to open a lesson or system"
+    case .hidden(let node): return "is off: \(node) can't see links, messages or markers. Press V to exit"
+    case .awaitingPrediction: return "isn't available yet: press a number to make your prediction"
+    case .notInThisStep(_, let allowed):
+      let verbs = allowed.filter(CommandText.names.contains)
+      let list = verbs.isEmpty ? "playback only" : verbs.joined(separator: ", ")
+      return "isn't available yet: this step uses \(list)"
+    case .needsNode: return "needs a selected node: press its number"
+    case .needsNonClient: return "needs a node, not a client"
+    case .needsLink: return "needs a selected link: press K"
+    case .needsMessage: return "needs a selected message: press m"
+    case .needsMessageInFlight: return "needs a message in flight"
+    case .needsLesson: return "only works in a lesson: press L to pick one"
+    case .needsSpaceTime: return "needs the space-time diagram: press t"
+    case .noRequests: return "isn't available: this system takes no requests"
+    case .noSettings: return "isn't available: this system has no settings"
+    case .noHint: return "has no hint on this page"
+    case .nothingToUndo: return "has nothing to undo"
+    case .nothingToRedo: return "has nothing to redo"
+    case .replayIsEarlier: return "is used on an earlier page: press Backspace to go back"
+    case .replayIsLater: return "is used later in this lesson"
+    case .noReplay: return "isn't used in this lesson"
+    case .panelRequirement(let reason): return reason
+    }
+  }
+
+  /// Returns the response to a command that was typed.
+  func message(for command: String) -> String {
+    switch self {
+    case .readOnly: "Recordings are read-only. Press L and open the system to make changes."
+    case .awaitingPrediction(let explanation), .notInThisStep(let explanation, _): explanation
+    default: "\(command) \(reason)."
+    }
+  }
+}

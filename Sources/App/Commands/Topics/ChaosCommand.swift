@@ -1,0 +1,169 @@
+import Checkers
+import Engine
+import Sessions
+import Views
+import Wording
+
+/// Runs random fault plans against the system with its current settings. The Runs topic lists it.
+enum ChaosCommand: NamedCommand {
+  /// Tries the plan of each seed below `planCount`.
+  case search(planCount: Int)
+  /// Shrinks one seed's failing plan, and opens that run.
+  case open(seed: UInt64)
+
+  private static let defaultPlanCount = 100
+
+  static let name = "chaos"
+  static let bindings = [
+    Binding.keyless(
+      "inject random faults to find a minimal violation", ChaosCommand.search(planCount: defaultPlanCount))
+  ]
+
+  var arguments: String {
+    switch self {
+    case .search(let planCount): "\(planCount)"
+    case .open(let seed): "seed \(seed)"
+    }
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    if reader.take(word: "seed") { return .open(seed: UInt64(try reader.integer("a seed", in: 0...Int.max))) }
+    if reader.isAtEnd { return .search(planCount: defaultPlanCount) }
+    return .search(planCount: try reader.integer("the number of fault plans", in: 1...100_000))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    switch play.player.mode.withoutComparison {
+    case .replay: return .message("Chaos can't run on a recording. Press L and open the system itself.")
+    case .lesson:
+      return .message("Chaos only runs in free play. Press L and pick a system below the lessons.")
+    case .free, .compare: break
+    }
+    let schema = play.world.schema
+    guard !schema.guarantees.sentences.isEmpty else {
+      return .message("\(schema.description.name) has no guarantees to check.")
+    }
+    let changedParameters = play.world.parameters.filter { parameter in
+      schema.parameters.contains { $0.name == parameter.name && $0.value != parameter.value }
+    }
+    let chaos = Chaos(
+      play.session.scenario.system, settings: changedParameters.map { .set(parameter: $0.name, to: $0.value) }
+    )
+    switch self {
+    case .search(let planCount): return .present(.task(ChaosSearch(chaos: chaos, planCount: planCount)))
+    case .open(let seed):
+      guard let failure = try? chaos.failure(of: seed, within: play.progress.checkerBounds) else {
+        return .message("The fault plan for seed \(seed) doesn't violate any guarantee.")
+      }
+      return .present(.task(ChaosShrink(chaos: chaos, failure: failure)))
+    }
+  }
+}
+
+/// Runs one fault plan per slice, and then offers the failing ones in a picker.
+private struct ChaosSearch: LongTask {
+  private static let maxSeedsPerGuarantee = 30
+
+  let chaos: Chaos
+  let planCount: Int
+  var finishedCount = 0
+  var failures: [Chaos.FailingSeed] = []
+
+  func progress(in play: Play) -> LongTaskProgress {
+    let result = failures.isEmpty ? "no violations so far" : "\(failures.count) with violations"
+    return LongTaskProgress(
+      title: "Chaos on \(chaos.entry.schema.description.name)",
+      fraction: Double(finishedCount) / Double(planCount),
+      detail: "\(finishedCount) of \(planCount) fault plans, \(result)")
+  }
+
+  mutating func advance(in play: inout Play) -> LongTaskState {
+    do {
+      let failure = try chaos.failure(of: UInt64(finishedCount), within: play.progress.checkerBounds)
+      if let failure { failures.append(failure) }
+    } catch {
+      return .finished(.invalid(error.description.capitalisedFirst + "."))
+    }
+    finishedCount += 1
+    return finishedCount < planCount ? .unfinished : .finished(findings)
+  }
+
+  func outcomeIfStopped(in play: Play) -> CommandOutcome? { findings }
+
+  private var findings: CommandOutcome {
+    let plans = quantity(finishedCount, "fault plan")
+    guard !failures.isEmpty else {
+      return .message("\(plans) of one minute each: no guarantee was violated.")
+    }
+    var title =
+      (failures.count == finishedCount ? plans : "\(failures.count) of \(plans)") + " violated a guarantee"
+    if finishedCount < planCount { title += "; stopped at \(finishedCount) of \(planCount)" }
+    let instruction = "Press Enter to shrink a failing run and open it."
+    let picker = Picker(title: title, rows: rows, hint: "\(instruction) Smallest plans are first.")
+    return .present(.picker(picker), message: instruction)
+  }
+
+  /// The failing seeds grouped by guarantee, with the most often violated first. Small plans lead each group.
+  private var rows: [Picker.Row] {
+    let groups = Dictionary(grouping: failures, by: \.violation.promise)
+      .sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
+    return groups.flatMap { guarantee, group -> [Picker.Row] in
+      let smallestFirst = group.sorted {
+        ($0.faultCount, $0.violation.time, $0.seed) < ($1.faultCount, $1.violation.time, $1.seed)
+      }
+      return smallestFirst.prefix(Self.maxSeedsPerGuarantee).enumerated().map { index, failure in
+        let faults = quantity(failure.faultCount, "fault")
+        return Picker.Row(
+          title: "seed \(failure.seed): \(faults), at \(clock(failure.violation.time)) s",
+          detail: index == 0 ? "\(guarantee) (\(quantity(group.count, "seed")))" : guarantee,
+          command: ChaosCommand.open(seed: failure.seed))
+      }
+    }
+  }
+}
+
+/// Shrinks a failing fault plan in a single slice, and opens the resulting run.
+private struct ChaosShrink: LongTask {
+  private static let maxRuns = 120
+
+  let chaos: Chaos
+  let failure: Chaos.FailingSeed
+
+  func progress(in play: Play) -> LongTaskProgress {
+    LongTaskProgress(title: "Seed \(failure.seed)", fraction: 1, detail: "shrinking the fault plan")
+  }
+
+  func advance(in play: inout Play) -> LongTaskState {
+    let shrinking = Shrinking(failure, of: chaos, mostRuns: Self.maxRuns) { [progress = play.progress] in
+      !progress.isCanceled
+    }
+    let script =
+      shrinking?.script ?? Script(commands: failure.commands, until: Position(failure.violation.time))
+    var run = chaos.run(script, seed: failure.seed)
+    run.name = "chaos-\(failure.seed)"
+    play.player.open(run)
+    // Removing faults may have changed when the guarantee is violated.
+    let verdict = RunVerdict(
+      of: play.world, demandsProgress: shrinking?.demandsProgress ?? true, demandsOrder: chaos.demandsOrder)
+    let violation = verdict.violations.first { $0.promise == failure.violation.promise } ?? failure.violation
+    play.player.session.seek(to: .zero)
+    play.player.speed = .comfortable(for: play.world, until: script.until?.instant)
+    let commands = quantity(script.commands.count, "command")
+    return .finished(
+      .message("With \(commands), \(violation.sentence). Press Space to play, ] to jump there."))
+  }
+
+  func outcomeIfStopped(in play: Play) -> CommandOutcome? { nil }
+}
+
+/// Returns a phrase such as `1 fault` or `3 faults`.
+private func quantity(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+
+extension Chaos.FailingSeed {
+  fileprivate var faultCount: Int { commands.count { if case .fault = $0.content { true } else { false } } }
+}
+
+extension JobProgress {
+  /// The checkers' usual limits, which also stop a check once the job is canceled.
+  fileprivate var checkerBounds: Bounds { .verdict { [self] in !isCanceled } }
+}

@@ -1,0 +1,202 @@
+import Engine
+import Lessons
+import Sessions
+import TUI
+import Views
+
+extension CommandTopic {
+  /// Moving through a lesson, answering its questions, and asking for hints.
+  static let lesson = CommandTopic(
+    "Lesson",
+    [
+      ConfirmCommand.self, NextCommand.self, PreviousCommand.self, AnswerCommand.self, HintCommand.self,
+      LessonsCommand.self,
+    ])
+}
+
+/// The Enter key, which stands for whatever the obvious next step is.
+struct ConfirmCommand: UserCommand {
+  static let bindings = [
+    Binding("enter", "continue, submit an answer, or deliver a message", example: "next", ConfirmCommand())
+      .withLabel(label)
+  ]
+  var traits: CommandTraits { .continuesInquiry }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if play.inquiry.cause != nil { return .redirect(JumpToCauseCommand()) }
+    if play.world.isManual, play.workspace.focus != .lesson, case .message(let name) = play.selection {
+      return .redirect(DeliverCommand(messages: [name], selectsNext: true))
+    }
+    if let end = Self.unfinishedTestEnd(in: play) {
+      // The first press starts the test, and the second skips to its end.
+      let hasStarted = play.session.now > .zero || play.player.isPlaying
+      return .redirect(hasStarted ? SeekCommand(target: .time(end - .zero)) : PlayCommand())
+    }
+    return .redirect(play.player.startsRunOnEnter ? PlayCommand() : NextCommand())
+  }
+
+  private static func unfinishedTestEnd(in play: Play) -> Instant? {
+    guard let end = play.lesson?.testEnd, play.session.now < end else { return nil }
+    return end
+  }
+
+  @Sendable private static func label(in play: Play) -> String? {
+    // With an answer still missing, Enter would only say so.
+    guard let lesson = play.lesson, lesson.missing == nil else { return nil }
+    let panelHasEnter = play.workspace.focus.info?.keys.contains { $0.key == .enter } == true
+    if panelHasEnter, !play.advancesLessonOnEnter { return nil }
+    if lesson.isFinished { return play.nextLesson == nil ? "lessons" : "next lesson" }
+    if play.player.startsRunOnEnter { return "play" }
+    if unfinishedTestEnd(in: play) != nil { return "run test" }
+    return lesson.isQuestionOpen ? "submit" : "next"
+  }
+}
+
+/// Continues the lesson: scrolls the page, submits the picked answer, or turns to the next page.
+struct NextCommand: SimpleCommand {
+  static let name = "next"
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard let lesson = play.lesson else {
+      return .message("Free play has no next step. Press L for the lessons.")
+    }
+    if lesson.isFinished { return .request(play.nextLesson?.request ?? .lessons) }
+    if play.hasScreen, play.send(.advance, to: .lesson) != nil {
+      return .message("Press Enter to keep reading.")
+    }
+    if lesson.isQuestionOpen {
+      play.workspace.focus = .lesson
+      return .redirect(SubmitAnswerCommand())
+    }
+    if let reminder = play.player.changeLesson({ $0.next(in: &$1) }) {
+      return play.lesson?.stage == .done ? play.player.pause(with: .reminder(reminder)) : .message(reminder)
+    }
+    play.showPage()
+    guard let finished = play.lesson, finished.isFinished else { return nil }
+    let verdict = finished.isPassed ? "Lesson done" : "Not passed yet"
+    let message =
+      "\(verdict). Press Enter for \(play.nextLesson?.title ?? "the course"), or Backspace to go back."
+    return finished.isTestOut ? .request(.lessons, confirmation: message) : .message(message)
+  }
+}
+
+/// Turns back to the previous page.
+struct PreviousCommand: SimpleCommand {
+  static let name = "previous"
+  static let bindings = [
+    Binding("backspace", "previous step of the lesson", PreviousCommand())
+      .refused { $0.lesson == nil ? .needsLesson : nil }
+  ]
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.turnPage { $0.previous(in: &$1) }
+    return nil
+  }
+}
+
+/// Picks an option of the open question and submits it.
+struct AnswerCommand: NamedCommand {
+  static let name = "answer"
+  static let bindings = [
+    Binding.prompt("answer ", "answer this page's question directly", example: "answer 2 sure 3")
+  ]
+
+  /// The option's number, counting from 1.
+  let option: Int
+  /// From 1 for a guess to 3 for certain.
+  let confidence: Int?
+  var arguments: String { confidence.map { "\(option) sure \($0)" } ?? "\(option)" }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    let option = try reader.integer("the number of an option", in: 1...9)
+    guard reader.take(word: "sure") else { return Self(option: option, confidence: nil) }
+    return Self(option: option, confidence: try reader.integer("how sure you are, 1 to 3", in: 1...3))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard let lesson = play.lesson, lesson.isQuestionOpen else {
+      return .message("There's no question to answer here.")
+    }
+    guard option <= lesson.optionCount else { return .invalid(lesson.optionCountMessage) }
+    play.player.mode.lesson?.pick(option)
+    play.player.mode.lesson?.rate(confidence)
+    return .redirect(SubmitAnswerCommand())
+  }
+}
+
+/// Submits the option that's picked.
+struct SubmitAnswerCommand: UserCommand {
+  func run(in play: inout Play) -> CommandOutcome? {
+    if let problem = play.player.changeLesson({ $0.commit(in: &$1) }) { return .message(problem) }
+    play.show(.message("Answered."))
+    // A prediction has no feedback yet, so go straight to the run that tests it.
+    if play.lesson?.isPrediction == true { play.turnPage { _ = $0.next(in: &$1) } }
+    return nil
+  }
+}
+
+/// Reveals the next hint. After the last one, it puts each line of the solution in the prompt.
+struct HintCommand: SimpleCommand {
+  static let name = "hint"
+  static let bindings = [
+    Binding("H", "hint", label: "hint", HintCommand()).refused { play in
+      guard let lesson = play.lesson else { return .needsLesson }
+      return lesson.page.hints.isEmpty ? .noHint : nil
+    }
+  ]
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard let lesson = play.lesson else {
+      return .message("Only lessons have hints. Press L for the lessons.")
+    }
+    if lesson.stage == .done, lesson.goal != nil {
+      return .message("You've already reached the goal. Press Enter to continue.")
+    }
+    let problem = play.player.mode.lesson?.hint()
+    if let line = play.player.mode.lesson?.handOutCommand() {
+      // Keep the picture in view, so that the learner sees what the line does.
+      play.workspace.focus = play.workspace.actionPanel(in: play.context)
+      let message = "From the solution: press Enter to run this line, then H for the next one."
+      play.show(.present(.prompt(Prompt(line, source: .solution)), message: message))
+    } else {
+      play.workspace.focus = .lesson
+      play.show(problem.map { .message($0) } ?? .reminder("Press H for another hint."))
+    }
+    // This comes last, because the status line's height affects how far the page has to scroll.
+    play.send(.hintRevealed, to: .lesson)
+    return nil
+  }
+}
+
+/// Runs a line of the solution, and points out when it was the last one.
+struct SolutionLineCommand: UserCommand {
+  let command: any UserCommand
+  var traits: CommandTraits { command.traits }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if let request = play.perform(command).first { return .request(request) }
+    guard let lesson = play.lesson, lesson.hasHandedOutAll, lesson.stage == .open, !play.isWorking else {
+      return nil
+    }
+    return .message("\(play.status) That was the last line. Press Space to play.")
+  }
+}
+
+/// Returns to the course menu.
+struct LessonsCommand: SimpleCommand {
+  static let name = "lessons"
+  static let bindings = [Binding("L", "lessons", LessonsCommand())]
+  var traits: CommandTraits { .worksWhileComparing }
+
+  func run(in play: inout Play) -> CommandOutcome? { .request(.lessons) }
+}
+
+extension LessonRun {
+  /// The number of options in the page's question; 0 if it has none.
+  var optionCount: Int {
+    if case .question(let question, _) = page.task { question.options.count } else { 0 }
+  }
+
+  /// The response to a number that isn't one of the options.
+  var optionCountMessage: String { "There are \(optionCount) options here." }
+}

@@ -1,0 +1,169 @@
+import Engine
+import Lessons
+import Sessions
+import Views
+
+extension CommandTopic {
+  /// Sending requests to the system, and changing its settings.
+  static let requests = CommandTopic(
+    "Requests and settings", [PickRequestCommand.self, PickSettingCommand.self])
+}
+
+/// Opens a picker of requests to send.
+struct PickRequestCommand: UserCommand {
+  /// A client that can send a request, or in a system without clients, a node that can take one.
+  private typealias Sender = (name: String, detail: String)
+
+  /// How many of a lesson's requests of one kind are listed for each sender.
+  private static let maxRequestsPerKind = 3
+
+  static let bindings = [
+    Binding(
+      "i", "send a client request; Enter repeats the last", label: "request", example: "op user write x 2",
+      PickRequestCommand()
+    )
+    .refused { $0.world.schema.requests.isEmpty ? .noRequests : nil }
+    .withHelp { $0.roster.clients.isEmpty ? "send a request to a node; Enter repeats the last" : nil }
+    .withExample { play in
+      play.world.schema.description.examples.first.map { "op \(play.roster.exampleSender) \($0)" }
+    }
+  ]
+  var traits: CommandTraits { .omittedFromPlainHelp }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let rows = rows(in: play)
+    guard !rows.isEmpty else {
+      let isAnyDown = play.roster.ids.contains { play.world.condition(of: $0) == .down }
+      return isAnyDown
+        ? .message("No node is up to take a request. Select a crashed node and press c.")
+        : .message("No node accepts a request right now.")
+    }
+    let hasClients = !play.roster.clients.isEmpty
+    var picker = Picker(
+      title: hasClients ? "Send a client request" : "Send a request to a node", rows: rows,
+      hint: "Press Enter to send it \(hasClients ? "from that client" : "to that node").")
+    // Keep the order stable, but preselect the last request so that Enter repeats it.
+    if let last = play.player.lastRequest {
+      picker.selectedIndex = rows.firstIndex { ($0.command as? SubmitCommand)?.command == last } ?? 0
+    }
+    return .present(.picker(picker))
+  }
+
+  private func rows(in play: Play) -> [Picker.Row] {
+    let senders = senders(in: play)
+    let fromLesson = senders.map { lessonRequests(from: $0.name, in: play) }
+    let usesExamples = fromLesson.allSatisfy(\.isEmpty)
+    return zip(senders, fromLesson).flatMap { sender, lessonRequests in
+      let requests = usesExamples ? exampleRequests(from: sender.name, in: play) : lessonRequests
+      let rows = requests.map { request in
+        let title = String(play.text.print(request).trimmingPrefix("op "))
+        return Picker.Row(title: title, detail: sender.detail, command: SubmitCommand(request))
+      }
+      let prompt = OpenPromptCommand(text: "op \(sender.name) ")
+      return rows + [Picker.Row(title: "\(sender.name) ...", detail: "type your own", command: prompt)]
+    }
+  }
+
+  /// Returns the clients. Without any, it returns the selected node or else every node that takes requests.
+  private func senders(in play: Play) -> [Sender] {
+    let roster = play.roster
+    guard roster.clients.isEmpty else { return roster.clients.map { ($0.name, "near \($0.near)") } }
+    var nodes = roster.nodes.filter { !exampleRequests(from: $0, in: play).isEmpty }
+    if let selected = play.selection?.node.map(roster.name), nodes.contains(selected) { nodes = [selected] }
+    return nodes.map { ($0, "directly to the node") }
+  }
+
+  /// Returns the system's example requests, except those that a node would refuse outright.
+  private func exampleRequests(from sender: String, in play: Play) -> [Command] {
+    let requests = play.world.schema.description.examples.compactMap {
+      try? play.text.parse("op \(sender) \($0)")
+    }
+    guard play.roster.clients.isEmpty else { return requests }
+    return requests.filter { request in
+      var trial = play.session
+      return (try? trial.submit(request)) != nil && trial.world.history.last?.status != .refused
+    }
+  }
+
+  /// Returns the requests that the lesson has mentioned so far.
+  private func lessonRequests(from sender: String, in play: Play) -> [Command] {
+    var countByKind: [String: Int] = [:]
+    return (play.lesson?.operations ?? []).filter { request in
+      guard case .call(let id, let words) = request, play.roster.name(id) == sender else { return false }
+      let kind = words.first?.text ?? ""
+      countByKind[kind, default: 0] += 1
+      return countByKind[kind, default: 0] <= Self.maxRequestsPerKind
+    }
+  }
+}
+
+/// Opens a picker of the system's settings.
+struct PickSettingCommand: UserCommand {
+  static let bindings = [
+    Binding(
+      "a", "change one of the system's settings", label: "settings", example: "set rule majority",
+      PickSettingCommand()
+    )
+    .refused { $0.world.schema.parameters.isEmpty ? .noSettings : nil }
+    .withExample { $0.world.parameters.first.map { "set \($0.name) \($0.value)" } },
+    Binding.prompt(
+      "set scheduling ", "message delivery: automatic or manual", example: "set scheduling manual"),
+  ]
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    // Once scheduling is manual, it's already among the parameters.
+    let scheduling = play.world.isManual ? [] : [ParameterSchema.scheduling(isManual: false)]
+    let rows = (play.player.parameters + scheduling).flatMap { parameter in
+      parameter.pickerRows(command: SubmitCommand.init, promptPrefix: "")
+    }
+    return .present(
+      .picker(
+        Picker(title: "Change a setting", rows: rows, hint: "The new value applies from this moment on.")))
+  }
+}
+
+extension Player {
+  /// The system's parameters, starting with those that the lesson has mentioned so far.
+  var parameters: [ParameterSchema] {
+    let mentioned = lesson?.namesInProse ?? []
+    let all = session.world.parameters
+    return all.filter { mentioned.contains($0.name) } + all.filter { !mentioned.contains($0.name) }
+  }
+}
+
+extension ParameterSchema {
+  /// The commands that set each possible value; empty if there are too many values to list.
+  var choices: [(text: String, setting: Command)] {
+    switch type {
+    case .symbol(let words): words.map { ($0, .set(parameter: name, to: .text($0))) }
+    case .bool: [true, false].map { ($0 ? "on" : "off", .set(parameter: name, to: .bool($0))) }
+    default: []
+    }
+  }
+
+  /// Returns a row for each possible value, or a single row that opens the prompt.
+  ///
+  /// - Parameters:
+  ///   - command: Turns a `set` command into what a row runs.
+  ///   - promptPrefix: The text before `set` in the prompt.
+  func pickerRows(command: (Command) -> any UserCommand, promptPrefix: String) -> [Picker.Row] {
+    guard !choices.isEmpty else {
+      let prompt = OpenPromptCommand(text: "\(promptPrefix)set \(name) ")
+      return [Picker.Row(title: "\(name) \(value) ...", detail: sentence, command: prompt, summary: sentence)]
+    }
+    let current = value.description
+    // The description is about the parameter, not any one value, so it appears only once.
+    let firstAlternative = choices.first { $0.text != current }?.text
+    return choices.map { text, setting in
+      var row = Picker.Row(title: "\(name) \(text)", detail: "", command: command(setting), summary: sentence)
+      if text == current { row.detail = "current value" }
+      if text == firstAlternative { row.detail = sentence }
+      return row
+    }
+  }
+}
+
+extension Roster {
+  /// A name to use in an example request.
+  var exampleSender: String { clients.first?.name ?? nodes.first ?? "n1" }
+}

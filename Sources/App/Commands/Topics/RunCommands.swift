@@ -1,0 +1,287 @@
+import Engine
+import Lessons
+import Sessions
+import Views
+import Wording
+
+extension CommandTopic {
+  /// Bookmarking, replaying, comparing and saving runs.
+  static let runs = CommandTopic(
+    "Runs",
+    [
+      BookmarkCommand.self, PickReplayCommand.self, ReplayCommand.self, CompareCommand.self,
+      SaveScenarioCommand.self, SaveRunCommand.self, NoteCommand.self, ChaosCommand.self,
+    ])
+}
+
+/// Saves the run so far under a name.
+struct BookmarkCommand: NamedCommand {
+  static let name = "bookmark"
+  static let bindings = [
+    Binding("b", "bookmark this run under a name", example: "bookmark alone") { play in
+      OpenPromptCommand(text: "bookmark run\(play.session.bookmarks.count + 1)")
+    }
+  ]
+
+  let runName: String
+  var arguments: String { runName }
+  var traits: CommandTraits { .changesRun }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(runName: try reader.name("a name for the run", dashes: true).text)
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.player.session.bookmark(runName)
+    return .message("Bookmarked the run so far as \(runName).")
+  }
+}
+
+/// Starts the replay that the lesson's page asks for. In free play, it opens a picker of settings to change.
+struct PickReplayCommand: UserCommand {
+  static let bindings = [
+    Binding(
+      "R", "replay your faults with one setting changed",
+      example: "replay alone as majority with set rule majority", PickReplayCommand()
+    )
+    .withLabel { $0.lesson?.awaitsReplay == true ? "replay" : nil }
+    .refused { play in
+      guard let lesson = play.lesson else { return play.world.schema.parameters.isEmpty ? .noSettings : nil }
+      if lesson.isContrast { return nil }
+      if lesson.hasPassedContrast { return .replayIsEarlier }
+      return lesson.hasContrastAhead ? .replayIsLater : .noReplay
+    }
+  ]
+  var traits: CommandTraits { .changesRun }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if play.lesson?.isContrast == true { return ReplayCommand.replayContrast(with: &play.player) }
+    let original = play.session.name
+    var copy = "changed"
+    for number in 2... {
+      guard play.session.bookmark(named: copy) != nil else { break }
+      copy = "changed\(number)"
+    }
+    let rows = play.player.parameters.flatMap { parameter in
+      parameter.pickerRows(
+        command: {
+          ReplayCommand(original: original, copy: copy, change: .parsed($0, text: play.text.print($0)))
+        },
+        promptPrefix: "replay \(original) as \(copy) with ")
+    }
+    let hint = "Replays the same faults from the start with the new setting."
+    return .present(.picker(Picker(title: "Replay with one setting changed", rows: rows, hint: hint)))
+  }
+}
+
+/// Replays a run from the start under a new name, with one more command.
+struct ReplayCommand: NamedCommand {
+  enum Change: Equatable {
+    /// Text from the prompt, which can only be parsed with the run's names.
+    case unparsed(String)
+    case parsed(Command, text: String)
+
+    var text: String {
+      switch self {
+      case .unparsed(let text), .parsed(_, let text): text
+      }
+    }
+
+    func command(parsedBy parser: CommandText) throws(Diagnostic) -> Command {
+      if case .parsed(let command, _) = self { command } else { try parser.parse(text) }
+    }
+  }
+
+  static let name = "replay"
+
+  let original: String
+  let copy: String
+  let change: Change
+  var arguments: String { "\(original) as \(copy) with \(change.text)" }
+  var traits: CommandTraits { .changesRun }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
+    var reader = try TokenReader(line)
+    _ = reader.take(word: name)
+    let (original, copy) = try parseNames(&reader)
+    guard !reader.isAtEnd else { return nil }
+    return Self(original: original, copy: copy, change: .unparsed(String(line.dropFirst(reader.column - 1))))
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    _ = try parseNames(&reader)
+    throw reader.unexpected("a command such as set rule majority")
+  }
+
+  /// Parses `ORIGINAL as COPY with`.
+  private static func parseNames(_ reader: inout TokenReader) throws(Diagnostic) -> (String, String) {
+    reader.offer(.run)
+    let original = try reader.name("the name of a run", dashes: true).text
+    try reader.expect(word: "as")
+    let copy = try reader.name("a name for the new run", dashes: true).text
+    try reader.expect(word: "with")
+    return (original, copy)
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let command: Command
+    do {
+      command = try change.command(parsedBy: play.text)
+    } catch {
+      return .invalid(error.message)
+    }
+    if case .contrast(let contrast) = play.lesson?.page.task, contrast.original == original,
+      contrast.name == copy, contrast.command == command
+    {
+      return Self.replayContrast(with: &play.player)
+    }
+    guard let run = play.player.run(named: original) else {
+      return .unknownRun(original, among: play.session.bookmarks.map(\.name))
+    }
+    if play.session.bookmark(named: original) == nil { play.player.session.bookmark(original) }
+    play.player.session.open(Session.replay(run, as: copy, with: command))
+    play.player.session.bookmark(copy)
+    play.player.changeLesson { $0.watchAgain(&$1) }
+    return .message("This run is \(copy), with \(change.text). Try :compare \(original) \(copy).")
+  }
+
+  /// Starts playing the replay that the lesson's page asks for.
+  static func replayContrast(with player: inout Player) -> CommandOutcome {
+    if let problem = player.changeLesson({ $0.replayContrast(in: &$1) }) { return .message(problem) }
+    player.isPlaying = true
+    player.speed = player.comfortableSpeed(until: player.session.end)
+    return .message("Replaying the same faults with one setting changed, as run \(player.session.name).")
+  }
+}
+
+/// Shows two runs side by side, or ends the comparison.
+enum CompareCommand: NamedCommand {
+  case runs(String, String)
+  case off
+
+  static let name = "compare"
+  static let bindings = [
+    Binding.prompt("compare ", "compare two runs side by side", example: "compare alone majority")
+  ]
+
+  var arguments: String { if case .runs(let left, let right) = self { "\(left) \(right)" } else { "off" } }
+  var traits: CommandTraits { .worksWhileComparing }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    reader.offer(.run)
+    reader.offer(words: ["off"])
+    let left = try reader.name("the name of a run, or off", dashes: true).text
+    if left == "off", reader.isAtEnd { return .off }
+    reader.offer(.run)
+    return .runs(left, try reader.name("the name of another run", dashes: true).text)
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard case .runs(let leftName, let rightName) = self else { return Self.endComparison(in: &play.player) }
+    let runNames = play.player.runNames
+    guard let left = play.player.run(named: leftName) else { return .unknownRun(leftName, among: runNames) }
+    guard let right = play.player.run(named: rightName) else {
+      return .unknownRun(rightName, among: runNames)
+    }
+    guard left.scenario.system == right.scenario.system else {
+      return .invalid(
+        "\(leftName) is a run of \(left.scenario.system.name), \(rightName) of \(right.scenario.system.name)."
+      )
+    }
+    play.player.isPlaying = false
+    // A comparison shows every node of both runs.
+    play.player.viewpoint = nil
+    let title = "Comparing \(leftName) and \(rightName)"
+    let progress = play.progress
+    progress.begin(title)
+    play.player.mode.comparison = RunComparison(
+      Comparison(left, right, at: play.session.now) { progress.report($0) })
+    return .message("\(title). Playback keys move both. Press Esc to exit.")
+  }
+
+  static func endComparison(in player: inout Player) -> CommandOutcome? {
+    guard player.mode.isComparing else {
+      return .message("No comparison is open. Use :compare with the names of two runs.")
+    }
+    player.mode.comparison = nil
+    return player.pause(with: .message("Back in the run \(player.session.name)."))
+  }
+}
+
+extension CommandOutcome {
+  fileprivate static func unknownRun(_ name: String, among names: [String]) -> CommandOutcome {
+    .invalid("No run \(quotedForMessage(name))\(didYouMean(name, among: names)) (b bookmarks a run).")
+  }
+}
+
+/// Writes the run to a new file, as blocks to paste into a lesson.
+struct SaveScenarioCommand: NamedCommand {
+  static let name = "save-scenario"
+  static let bindings = [
+    Binding.prompt(
+      "save-scenario ", "save this run as lesson blocks in a new file", example: "save-scenario my.md")
+  ]
+
+  let path: String
+  var arguments: String { path }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? { freeText(in: line).map(Self.init) }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    throw reader.unexpected("the name of a new file")
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    .request(.write(path, SavedScenario.text(of: play.session), what: "a scenario and a run for a lesson"))
+  }
+}
+
+/// Writes the run to a new file, as a recording to share.
+struct SaveRunCommand: NamedCommand {
+  static let name = "save-run"
+  static let bindings = [
+    Binding.prompt("save-run ", "save this run as a recording you can share", example: "save-run my.netsplit")
+  ]
+
+  let path: String
+  var arguments: String { path }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? { freeText(in: line).map(Self.init) }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    throw reader.unexpected("the name of a new file")
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let text = play.player.fullRecording().joined(separator: "\n") + "\n"
+    return .request(.write(path, text, what: "watch it with netsplit replay"))
+  }
+}
+
+/// Adds the learner's own remark to the recording.
+struct NoteCommand: NamedCommand {
+  static let name = "note"
+  static let bindings = [
+    Binding.prompt("note ", "add a note to this run's recording", example: "note n2 is stale here")
+  ]
+
+  let remark: String
+  var arguments: String { remark }
+  var traits: CommandTraits { .changesRun }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
+    guard let remark = freeText(in: line) else { return nil }
+    // Reject text that couldn't be read back from a recording.
+    _ = try TokenReader("note " + quotedText(remark))
+    return Self(remark: remark)
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    throw reader.unexpected("the text of the note")
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.player.note(.note(remark))
+    return .message("Note saved with this run.")
+  }
+}

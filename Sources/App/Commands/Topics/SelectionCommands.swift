@@ -1,0 +1,289 @@
+import Conditions
+import Engine
+import Lessons
+import Sessions
+import TUI
+import Views
+import Wording
+
+extension CommandTopic {
+  /// Selecting nodes, links and messages, and moving between panels.
+  static let selection = CommandTopic(
+    "Selecting and moving",
+    [
+      DigitCommand.self, MoveCommand.self, CycleFocusCommand.self, FocusCommand.self, ZoomCommand.self,
+      SelectCommand.self, PreviousMessageCommand.self, NextLinkCommand.self,
+    ])
+}
+
+/// A number key. It goes to the focused panel, or else answers an open question, or else selects a node.
+struct DigitCommand: UserCommand {
+  static let bindings = [binding(for: 1)]
+
+  let digit: Int
+
+  static func binding(for digit: Int) -> Binding {
+    let help = "select a node (n12: 1, then 2); answer a question"
+    return Binding("\(digit)", help, label: "node", example: "select n1", DigitCommand(digit: digit))
+  }
+
+  func line(in play: Play) -> String? {
+    guard play.lesson?.isQuestionOpen != true, let name = play.roster.names[ifPresent: digit - 1] else {
+      return nil
+    }
+    return SelectCommand.named(name).text
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if play.send(.digit(digit), to: play.workspace.focus) != nil { return nil }
+    if let lesson = play.lesson, lesson.isQuestionOpen {
+      play.workspace.focus = .lesson
+      play.player.mode.lesson?.pick(digit)
+      let isOption = play.lesson?.picked == digit
+      return .message(isOption ? "Press Enter to submit your answer." : lesson.optionCountMessage)
+    }
+    let roster = play.roster
+    guard let number = play.selectionState.digits.number(appending: digit, in: roster), number <= roster.count
+    else {
+      play.selectionState.digits = NodeNumberEntry()
+      return .message("There are \(roster.count) nodes and clients here.")
+    }
+    play.perform(SelectTargetCommand(target: .node(NodeID(number - 1))))
+    play.selectionState.digits.number = number
+    play.workspace.focus = play.context.home
+    return nil
+  }
+}
+
+/// An arrow key. It goes to the focused panel, or else selects the next message or node.
+struct MoveCommand: UserCommand {
+  static let bindings = [
+    Binding("left h", "move the selection", example: "select n1", MoveCommand(move: .left)),
+    Binding("right l", "move the selection", example: "select n2", MoveCommand(move: .right)),
+    Binding("up k", "move the selection, or scroll", example: "select n1", MoveCommand(move: .up)),
+    Binding("down j", "move the selection, or scroll", example: "select n2", MoveCommand(move: .down)),
+  ].map { $0.withExample { _ in "" } }
+
+  let move: Move
+  var traits: CommandTraits { .omittedFromPlainHelp }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if play.send(.move(move), to: play.workspace.focus) != nil { return nil }
+    if case .message = play.selection { return .redirect(CycleMessagesCommand(step: move.step)) }
+    return .redirect(SelectTargetCommand(target: .node(destination(in: play))))
+  }
+
+  /// Returns the next node or client. In a large cluster, up and down lead to the nearest one on screen.
+  func destination(in play: Play) -> NodeID {
+    let current = play.selection?.node
+    if move.isVertical, play.hasScreen, let current, let rect = play.layout[.diagram]?.inset(by: 1) {
+      let arrangement = Arrangement(Members(play.world), in: DiagramCache.room(inside: rect))
+      if arrangement.isCrowd {
+        return arrangement.neighbour(of: current.index, isUp: move == .up).map(NodeID.init) ?? current
+      }
+    }
+    return NodeID((0..<play.roster.count).cycle(from: current?.index, by: move.step) ?? 0)
+  }
+}
+
+/// Focuses the next or previous panel. In a comparison, it highlights the other run.
+struct CycleFocusCommand: UserCommand {
+  static let bindings = [
+    Binding("tab", "next panel", label: "panel", example: "focus lesson", CycleFocusCommand(step: 1)),
+    Binding("shift-tab", "previous panel", example: "focus diagram", CycleFocusCommand(step: -1)),
+  ]
+
+  let step: Int
+  var traits: CommandTraits { [.worksWhileComparing, .needsScreen] }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if let outcome = play.player.mode.comparison?.highlightOtherRun() { return outcome }
+    let order = play.workspace.tabOrder(in: play.context)
+    let current = order.firstIndex(of: play.workspace.focus) ?? 0
+    if let next = order.indices.cycle(from: current, by: step) { play.workspace.focus = order[next] }
+    play.refreshPanels()
+    return .focusChanged
+  }
+}
+
+/// Focuses a panel by name.
+struct FocusCommand: NamedCommand {
+  static let name = "focus"
+
+  let panelName: String
+  var arguments: String { panelName }
+  var traits: CommandTraits { .needsScreen }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    reader.offer(.panel)
+    return Self(panelName: try reader.bare("a panel such as lesson").text)
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let focusable = play.workspace.tabOrder(in: play.context)
+    guard let panel = PanelID(named: panelName), focusable.contains(panel) else {
+      return .invalid(unknownName("No panel", panelName, among: focusable.map(\.rawValue)))
+    }
+    play.workspace.focus = panel
+    return nil
+  }
+}
+
+/// Toggles whether the focused panel fills the screen.
+struct ZoomCommand: SimpleCommand {
+  static let name = "zoom"
+  static let bindings = [Binding("Z", "toggle zoom on the focused panel", ZoomCommand())]
+  var traits: CommandTraits { .needsScreen }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.workspace.isZoomed.toggle()
+    return .message(
+      play.workspace.isZoomed ? "Zoomed in. Press Z to see all the panels again." : "Showing all panels.")
+  }
+}
+
+/// Selects a node or a link by name, or the next message in flight.
+enum SelectCommand: NamedCommand {
+  case named(String)
+  case nextMessage
+
+  static let name = "select"
+  static let bindings = [
+    Binding("m", "next message in flight", label: "message", SelectCommand.nextMessage)
+      .adding(.hiddenInNodeView)
+      .refused { $0.world.hasFlights ? nil : .needsMessageInFlight }
+  ]
+
+  var arguments: String { if case .named(let name) = self { name } else { "message" } }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    reader.offer(.endpoint)
+    if reader.take(word: "message") { return .nextMessage }
+    return .named(try reader.bare("a node such as n2, a link such as n1>n2, or message").text)
+  }
+
+  /// Returns the node or link with a name such as `n2`, `n1>n2` or `n1-n2`.
+  static func target(named name: String, in roster: Roster) -> Selection? {
+    if let id = roster.id(named: name) { return .node(id) }
+    let ends = name.split { $0 == ">" || $0 == "-" }.map { roster.id(named: String($0)) }
+    guard ends.count == 2, let from = ends[0], let to = ends[1], from != to else { return nil }
+    return .link(Direction(from, to))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard case .named(let name) = self else { return CycleMessagesCommand(step: 1).run(in: &play) }
+    guard let target = Self.target(named: name, in: play.roster) else {
+      return .invalid(unknownName("No node or client named", name, among: play.roster.names))
+    }
+    return .redirect(SelectTargetCommand(target: target))
+  }
+}
+
+/// Selects the previous message in flight.
+struct PreviousMessageCommand: UserCommand {
+  static let bindings = [
+    Binding("M", "previous message in flight", example: "select message", PreviousMessageCommand())
+      .adding([.hiddenInNodeView, .omittedFromPlainHelp])
+      .refused { $0.world.hasFlights ? nil : .needsMessageInFlight }
+      .withExample { _ in "" }
+  ]
+
+  func run(in play: inout Play) -> CommandOutcome? { .redirect(CycleMessagesCommand(step: -1)) }
+}
+
+/// Selects the message that's `step` positions away among those in flight.
+struct CycleMessagesCommand: UserCommand {
+  let step: Int
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let messages = play.world.flights.map { Selection.message($0.name) }
+    guard let next = messages.cycle(from: play.selection, by: step) else {
+      return .message("No messages are in flight. Press Space to play, or . for the next event.")
+    }
+    if play.world.isManual { play.workspace.focus = play.context.home }
+    return SelectTargetCommand(target: next).run(in: &play)
+  }
+}
+
+/// Selects the next link: those between nodes first, then those between each client and its node.
+struct NextLinkCommand: UserCommand {
+  static let bindings = [
+    Binding("K", "next link, one direction at a time", example: "select n1>n2", NextLinkCommand())
+      .adding([.hiddenInNodeView, .omittedFromPlainHelp])
+      .withExample { play in
+        let nodes = play.roster.nodes
+        return nodes.count > 1 ? "select \(nodes[0])>\(nodes[1])" : nil
+      }
+  ]
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let roster = play.roster
+    let nodes = roster.ids.filter { !roster.isClient($0) }
+    var links = nodes.flatMap { from in nodes.filter { $0 != from }.map { Direction(from, $0) } }
+    for id in roster.ids {
+      guard let client = roster.client(id), let home = roster.id(named: client.near) else { continue }
+      links += [Direction(id, home), Direction(home, id)]
+    }
+    guard let next = links.map(Selection.link).cycle(from: play.selection, by: 1) else {
+      return .message("There are no links to select: this system has only one node.")
+    }
+    return SelectTargetCommand(target: next).run(in: &play)
+  }
+}
+
+/// Selects a node, link or message, and describes it.
+struct SelectTargetCommand: UserCommand {
+  let target: Selection
+  var verb: ViewVerb? { if case .message = target { nil } else { .select } }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.selection = target
+    switch target {
+    case .node(let id):
+      if let viewpoint = play.player.viewpoint, viewpoint != id {
+        return .message("\(play.roster.name(id)) is hidden. Press V to switch to its view.")
+      }
+      return .message(Sentence.of(play.world.node(id), in: play.world))
+    case .link(let link): return describe(link, in: play)
+    case .message(let name):
+      play.player.isPlaying = false
+      return play.world.flights.first { $0.name == name }.map { describe($0, in: play) }
+    }
+  }
+
+  private func describe(_ direction: Direction, in play: Play) -> CommandOutcome {
+    let name = play.text.print(direction.oneWay)
+    guard play.player.viewpoint == nil else {
+      return .message("\(name) is hidden, because nodes can't see links. Press V to exit.")
+    }
+    let link = play.world.link(from: direction.from, to: direction.to)
+    var facts = ["takes \(link.delay.brief)"]
+    if link.isCut { facts.append("is cut") }
+    if link.isParted { facts.append("is blocked by the partition") }
+    facts += link.cutKinds.map { "blocks \($0)" }
+    if let end = link.cloggedUntil { facts.append("is clogged for \(brief(end - play.world.now))") }
+    if link.lossPPM > 0 { facts.append("loses \(percentText(ppm: link.lossPPM))") }
+    let keys = StatusHint.linkKeys(isCut: link.isCut, isChanged: link.isChanged)
+    return .message("\(name) \(facts.joined(separator: ", ")).", hint: keys)
+  }
+
+  private func describe(_ message: MessageView, in play: Play) -> CommandOutcome {
+    var subject = play.text.print(message.name)
+    if let field = message.payload.parts.first {
+      subject += " (\(field.label.map { "\($0)=" } ?? "")\(field.words))"
+    }
+    let isHeld = message.due == nil && !message.isClogged && !message.isReady
+    let deliverKey = play.world.isManual ? "Enter delivers, " : ""
+    let keys = "\(deliverKey)d drops, u duplicates, o \(isHeld ? "releases" : "holds") it."
+    return .message("\(subject) \(message.deliveryState(at: play.world.now)). \(keys)")
+  }
+}
+
+extension MessageView {
+  /// Returns a phrase such as `arrives in 20 ms` or `is held`.
+  func deliveryState(at now: Instant) -> String {
+    if let due { return "arrives in \(brief(due - now))" }
+    if isClogged { return "is stuck on a clogged link" }
+    return isReady ? "is ready to deliver" : "is held"
+  }
+}

@@ -1,0 +1,309 @@
+import Conditions
+import Engine
+import Lessons
+import Sessions
+import Views
+import Wording
+
+extension CommandTopic {
+  /// Playing, stepping, seeking and undoing.
+  static let time = CommandTopic(
+    "Time",
+    [
+      PlayCommand.self, PauseCommand.self, StepCommand.self, SkipKeys.self, MarkerCommand.self,
+      SpeedCommand.self, SeekCommand.self, ResetCommand.self, UndoCommand.self, RedoCommand.self,
+    ])
+}
+
+/// Starts playing. In a lesson, it first opens the run that the page leads to.
+struct PlayCommand: SimpleCommand {
+  static let name = "play"
+  static let bindings = [
+    Binding("space", "play / pause", example: "play") { play in
+      if play.player.isPlaying { PauseCommand() } else { PlayCommand() }
+    }
+    .withLabel { $0.player.isPlaying ? "pause" : "play" }
+  ]
+  var traits: CommandTraits { .worksWhileComparing }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if play.lesson?.awaitsReplay == true { return ReplayCommand.replayContrast(with: &play.player) }
+    if play.lesson?.leadsToRun == true {
+      play.turnPage { _ = $0.next(in: &$1) }
+      return play.lesson?.awaitsReplay == true || play.player.isAtPlayEnd ? nil : play.player.play()
+    }
+    return play.player.isAtPlayEnd ? play.player.pause(with: play.player.endOfRun) : play.player.play()
+  }
+}
+
+/// Stops playing.
+struct PauseCommand: SimpleCommand {
+  static let name = "pause"
+  static let bindings = [Binding.keyless("stop playing", PauseCommand())]
+  var traits: CommandTraits { .worksWhileComparing }
+
+  func run(in play: inout Play) -> CommandOutcome? { play.player.pause(with: .message("Paused.")) }
+}
+
+/// Moves to the next or previous event.
+struct StepCommand: NamedCommand {
+  static let name = "step"
+  static let bindings = [
+    Binding(".", "next event", label: "step", StepCommand(isForward: true)),
+    Binding(",", "previous event", label: "back", StepCommand(isForward: false)),
+  ]
+
+  let isForward: Bool
+  var arguments: String { isForward ? "" : "back" }
+  var traits: CommandTraits { .worksWhileComparing }
+  var verb: ViewVerb? { isForward ? .step : .stepBack }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(isForward: !reader.take(word: "back"))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if let outcome = play.player.mode.comparison?.step(isForward: isForward) {
+      return play.player.pause(with: outcome)
+    }
+    return isForward ? play.player.step() : play.player.stepBack()
+  }
+}
+
+/// The keys that skip one second.
+enum SkipKeys: CommandDefinition {
+  static let bindings = [
+    Binding(">", "one second forward", SeekCommand(target: .forward(.seconds(1)))),
+    Binding("<", "one second back", SeekCommand(target: .back(.seconds(1)))),
+  ]
+}
+
+/// Jumps to the next or previous marker on the timeline.
+struct MarkerCommand: NamedCommand {
+  static let name = "mark"
+  static let bindings = [
+    Binding("] pgdn", "next marker (fault, epoch, violation)", MarkerCommand(isNext: true)),
+    Binding("[ pgup", "previous marker", label: "marker", MarkerCommand(isNext: false)),
+  ].map { $0.adding(.hiddenInNodeView) }
+
+  let isNext: Bool
+  var arguments: String { isNext ? "next" : "previous" }
+  var traits: CommandTraits { .worksWhileComparing }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(isNext: try reader.choice(of: ["next", "previous"]) == "next")
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let noMarker = isNext ? "No later markers." : "No earlier markers."
+    if let comparison = play.player.mode.comparison {
+      guard let time = nearest(of: comparison.runs.marks, from: comparison.runs.now) else {
+        return .message((isNext ? comparison.unreachableMarkerMessage : nil) ?? noMarker)
+      }
+      play.player.isPlaying = false
+      return play.player.mode.comparison?.seek(to: time)
+    }
+    guard play.player.viewpoint == nil else {
+      return .message("Markers are hidden in a node's view. Press V to see everything.")
+    }
+    play.player.isPlaying = false
+    guard let time = nearest(of: play.session.marks.marks.map(\.instant), from: play.session.now) else {
+      return .message(noMarker)
+    }
+    play.player.session.seek(to: time)
+    return .lastEvent
+  }
+
+  private func nearest(of times: [Instant], from now: Instant) -> Instant? {
+    isNext ? times.first { $0 > now } : times.last { $0 < now }
+  }
+}
+
+/// Sets the playback speed.
+struct SpeedCommand: NamedCommand {
+  static let name = "speed"
+  static let bindings = [
+    Binding("+ =", "faster", example: "speed 1/4") { SpeedCommand(speed: $0.player.speed.faster) },
+    Binding("-", "slower", example: "speed 1/10") { SpeedCommand(speed: $0.player.speed.slower) },
+    Binding.prompt("speed ", "play at a specific speed", example: "speed 1/4"),
+  ]
+
+  let speed: Speed
+  var arguments: String { speed.text }
+  var traits: CommandTraits { [.worksWhileComparing, .needsScreen] }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(speed: try Speed(&reader))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.player.speed = speed
+    return .message(
+      "Speed x\(speed.text): one simulated second takes \(brief(speed.realTimePerSecond)) of real time.")
+  }
+}
+
+/// Moves the playhead to a time.
+struct SeekCommand: NamedCommand {
+  enum Target: Equatable {
+    case start, end
+    /// A time since the start of the run.
+    case time(Duration)
+    case forward(Duration), back(Duration)
+  }
+
+  static let name = "seek"
+  static let bindings = [
+    Binding("g home", "jump to the start", SeekCommand(target: .start)),
+    Binding("G end", "jump to the latest moment", SeekCommand(target: .end)),
+    Binding.prompt("seek ", "jump to a time in the run", example: "seek 4s"),
+  ]
+
+  let target: Target
+  var traits: CommandTraits { .worksWhileComparing }
+
+  var arguments: String {
+    switch target {
+    case .start: "start"
+    case .end: "end"
+    case .time(let time): time.text
+    case .forward(let span): "+\(span.text)"
+    case .back(let span): "-\(span.text)"
+    }
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    if reader.take(word: "start") { return Self(target: .start) }
+    if reader.take(word: "end") { return Self(target: .end) }
+    reader.offer(words: ["+1s", "-1s"])
+    guard let token = reader.peek, let sign = token.text.first, sign == "+" || sign == "-" else {
+      return Self(target: .time(try reader.time("a time such as 4s, +1s, -1s, start or end")))
+    }
+    _ = reader.take()
+    var unsigned = try TokenReader(String(token.text.dropFirst()), column: token.column + 1)
+    let span = try unsigned.time("a time such as 1s")
+    return Self(target: sign == "+" ? .forward(span) : .back(span))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if let runs = play.player.mode.comparison?.runs {
+      play.player.isPlaying = false
+      return play.player.mode.comparison?.seek(to: time(now: runs.now, end: runs.end))
+    }
+    if target == .start { play.player.isPlaying = false }
+    return play.player.seek(to: time(now: play.session.now, end: play.session.end))
+  }
+
+  private func time(now: Instant, end: Instant) -> Instant {
+    switch target {
+    case .start: .zero
+    case .end: end
+    case .time(let time): .zero + time
+    case .forward(let span): now + span
+    case .back(let span): max(.zero, now - span)
+    }
+  }
+}
+
+/// Pauses at an event or a time that a panel or an explanation points to.
+struct JumpCommand: UserCommand {
+  let destination: Explanation.Origin
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.player.isPlaying = false
+    switch destination {
+    case .event(let index): play.player.session.seek(toRecord: index)
+    case .instant(let time): play.player.session.seek(to: time)
+    }
+    return .message(play.playhead.lastEvent, hint: StatusHint.goesBack)
+  }
+}
+
+/// Switches to the next or previous branch of the run.
+struct SwitchBranchCommand: UserCommand {
+  let isNext: Bool
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard !play.player.mode.isReplay else {
+      return play.player.pause(with: .message("A recording only shows its last branch."))
+    }
+    let didSwitch = play.player.session.switchBranch(toNext: isNext)
+    let name = play.session.branchName
+    if didSwitch {
+      let fork = play.session.branches.fork.map { ", forked at \(minutes($0.instant))" } ?? ""
+      return play.player.pause(with: .message("Branch \(name)\(fork). This is where it diverges."))
+    }
+    if play.session.branches.count == 1 {
+      return .message("\(name) is the only branch. Rewind and act to start another.")
+    }
+    return .message("\(name) is the \(isNext ? "last" : "first") branch.")
+  }
+}
+
+/// Restarts the step or the lesson, or erases all progress.
+enum ResetCommand: String, CaseIterable, NamedCommand {
+  case step, lesson, all
+
+  static let name = "reset"
+  static let bindings = [
+    Binding("0", "restart the step, same seed", ResetCommand.step),
+    Binding.keyless("restart the lesson", ResetCommand.lesson),
+    Binding.keyless("erase all progress (asks to confirm)", ResetCommand.all),
+  ]
+
+  var arguments: String { rawValue }
+  var traits: CommandTraits { self == .all ? [] : .changesRun }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    try reader.choice(of: Self.self)
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.player.isPlaying = false
+    switch self {
+    case .all:
+      // This can't be undone, so it has to be given twice in a row.
+      if play.previousCommand as? Self == .all { return .request(.resetProgress) }
+      return .message("This erases all your progress. Run \":reset all\" again to confirm.")
+    case .lesson where play.lesson != nil:
+      play.turnPage { lesson, session in
+        session.begin(lesson.lesson.scenario, name: session.name)
+        lesson = LessonRun(lesson.lesson, isPreview: lesson.isPreview)
+        lesson.open(step: nil, in: &session)
+      }
+      return .message("Restarted the lesson.")
+    case .step, .lesson: return play.player.restart()
+    }
+  }
+}
+
+/// Undoes the last action in the run.
+struct UndoCommand: SimpleCommand {
+  static let name = "undo"
+  // A panel that has something of its own to undo gets the key first, even in a recording.
+  static let bindings = [
+    Binding("z", "undo the last action", label: "undo", example: "undo", traits: []) { play in
+      guard isHandledByPanel(in: play) else { return UndoCommand() }
+      return PanelEventCommand(event: .undo, panel: play.workspace.focus)
+    }
+    .refused { $0.player.canUndo || isHandledByPanel(in: $0) ? nil : .nothingToUndo }
+  ]
+  var traits: CommandTraits { .changesRun }
+
+  private static func isHandledByPanel(in play: Play) -> Bool {
+    play.workspace.preview(.undo, to: play.workspace.focus, in: play.context) != nil
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? { play.player.undo() }
+}
+
+/// Redoes the last action that was undone.
+struct RedoCommand: SimpleCommand {
+  static let name = "redo"
+  static let bindings = [
+    Binding("ctrl-r", "redo", RedoCommand()).refused { $0.session.branches.canRedo ? nil : .nothingToRedo }
+  ]
+  var traits: CommandTraits { .changesRun }
+
+  func run(in play: inout Play) -> CommandOutcome? { play.player.redo() }
+}

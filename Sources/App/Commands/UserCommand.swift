@@ -1,0 +1,96 @@
+import Conditions
+import Engine
+
+/// Something that a topic lists in `CommandTable`: a command, or a group of keys for other commands.
+protocol CommandDefinition: Sendable {
+  /// The keys and help entries, in the order in which the help lists them.
+  static var bindings: [Binding] { get }
+}
+
+/// Something that the learner can do during a run. Keys, clicks, pickers and the prompt all produce these.
+///
+/// To add a command, define it in its topic's file and list it at the top of that file.
+protocol UserCommand: CommandDefinition {
+  var traits: CommandTraits { get }
+
+  /// The name under which a lesson's `did(...)` sees the command; nil if lessons can't refer to it.
+  var verb: ViewVerb? { get }
+
+  /// The name of the simulation command that this submits, which a lesson's `allow:` may rule out.
+  var worldVerb: String? { get }
+
+  /// Returns the command line that does the same thing right now; nil if there is none.
+  func line(in play: Play) -> String?
+
+  /// Does the command's work. Returns nil if there's nothing to report.
+  func run(in play: inout Play) -> CommandOutcome?
+}
+
+/// A command that can be typed at the prompt. Parsing its `text` gives the same command back.
+protocol NamedCommand: UserCommand, Equatable {
+  /// The first word of the command line.
+  static var name: String { get }
+
+  /// Parses the arguments, and offers completions through `reader`.
+  ///
+  /// - Returns: The command, or nil if the line is meant for the simulation command of the same name.
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self?
+
+  /// Parses a line that ends in free text, before it's tokenized. Returns nil to leave it to `parse(_:)`.
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self?
+
+  /// The text after the name.
+  var arguments: String { get }
+}
+
+/// A named command without arguments.
+protocol SimpleCommand: NamedCommand {
+  init()
+}
+
+/// The properties that determine when a command is available, and how plain mode treats it.
+struct CommandTraits: OptionSet, Sendable {
+  let rawValue: Int
+
+  /// It moves both runs of a comparison, or leaves them alone. Anything else is refused while comparing.
+  static let worksWhileComparing = CommandTraits(rawValue: 1 << 0)
+  /// It changes the run or its recording, so a replay refuses it. A `worldVerb` implies this.
+  static let changesRun = CommandTraits(rawValue: 1 << 1)
+  /// It would reveal something that no node can know, so a node's view refuses it.
+  static let hiddenInNodeView = CommandTraits(rawValue: 1 << 2)
+  /// It only affects the screen, so plain mode has nothing to report.
+  static let needsScreen = CommandTraits(rawValue: 1 << 3)
+  /// It works in plain mode, but isn't worth a line in the help there.
+  static let omittedFromPlainHelp = CommandTraits(rawValue: 1 << 4)
+  /// It continues a chain of "why?" questions. Any other command ends the chain.
+  static let continuesInquiry = CommandTraits(rawValue: 1 << 5)
+}
+
+extension UserCommand {
+  static var bindings: [Binding] { [] }
+  var traits: CommandTraits { [] }
+  var verb: ViewVerb? { nil }
+  var worldVerb: String? { nil }
+  func line(in play: Play) -> String? { nil }
+
+  /// Returns what to call the command in a message about it.
+  func name(in play: Play) -> String { verb?.rawValue ?? line(in: play) ?? "That" }
+}
+
+extension NamedCommand {
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? { nil }
+  var verb: ViewVerb? { ViewVerb(rawValue: Self.name) }
+  var text: String { arguments.isEmpty ? Self.name : "\(Self.name) \(arguments)" }
+  func line(in play: Play) -> String? { text }
+
+  /// Returns the words after the command's name, separated by single spaces; nil if there are none.
+  static func freeText(in line: String) -> String? {
+    let words = line.split(separator: " ").dropFirst()
+    return words.isEmpty ? nil : words.joined(separator: " ")
+  }
+}
+
+extension SimpleCommand {
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? { Self() }
+  var arguments: String { "" }
+}

@@ -1,0 +1,65 @@
+import Engine
+import Sessions
+import Wording
+
+/// The rest of a command that's too slow for one update, such as a long seek.
+///
+/// `App` runs each slice as a `Job`. Canceling that job loses only one slice, so Esc keeps the work so far.
+protocol LongTask: Sendable {
+  func progress(in play: Play) -> LongTaskProgress
+
+  /// Does the next slice of work.
+  mutating func advance(in play: inout Play) -> LongTaskState
+
+  /// Returns what to report if the learner stops the task now.
+  func outcomeIfStopped(in play: Play) -> CommandOutcome?
+}
+
+enum LongTaskState {
+  case unfinished
+  case finished(CommandOutcome?)
+}
+
+/// The contents of a long task's progress dialog.
+struct LongTaskProgress {
+  let title: String
+  /// The completed fraction, from 0 to 1.
+  let fraction: Double
+  let detail: String
+
+  /// Returns the detail, followed by the estimated time left once there's enough data for an estimate.
+  func detail(after elapsed: Duration) -> String {
+    guard elapsed > .seconds(1), fraction > 0.01, fraction < 1 else { return detail }
+    let microsecondsLeft = Double(elapsed.inMicroseconds) * (1 - fraction) / fraction
+    return "\(detail), about \(seconds(.microseconds(Int64(microsecondsLeft)))) left"
+  }
+}
+
+/// Simulates up to a time that's far beyond the latest moment.
+struct LongSeek: LongTask {
+  /// A slice of this size takes a few milliseconds.
+  private static let eventsPerSlice = 4_000
+
+  let start: Instant
+  let end: Instant
+
+  func progress(in play: Play) -> LongTaskProgress {
+    let now = play.session.now
+    return LongTaskProgress(
+      title: "Going to \(minutes(end))",
+      fraction: Double((now - start).inMicroseconds) / Double(max(1, (end - start).inMicroseconds)),
+      detail: "\(minutes(now)), \(play.world.eventCount) events")
+  }
+
+  func advance(in play: inout Play) -> LongTaskState {
+    switch play.player.session.advance(to: end, mostEvents: Self.eventsPerSlice) {
+    case .underWay: .unfinished
+    case .reached: .finished(.arrival)
+    case .paused: .finished(play.player.takeAlert())
+    }
+  }
+
+  func outcomeIfStopped(in play: Play) -> CommandOutcome? {
+    .message("Stopped at \(minutes(play.session.now)).")
+  }
+}

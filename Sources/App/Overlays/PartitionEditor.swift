@@ -1,0 +1,78 @@
+import Engine
+import TUI
+import Views
+
+/// Lets the learner sort nodes and clients into two sides, and then partitions the network between them.
+struct PartitionEditor: Sendable {
+  /// Each endpoint's side, 0 or 1. They all start on side 0.
+  private(set) var sides: [NodeID: Int]
+  /// The panel that was on the stage before the cluster replaced it, and that returns afterward.
+  var coveredStage: PanelID?
+  private let roster: Roster
+  private var digits = NodeNumberEntry()
+
+  init(_ roster: Roster) {
+    self.roster = roster
+    sides = Dictionary(uniqueKeysWithValues: roster.ids.map { ($0, 0) })
+  }
+
+  var instructions: String {
+    let numbers = roster.count > 9 ? "numbers (comma-separated)" : "a number"
+    return "Press \(numbers) to move a node across, Enter to partition."
+  }
+
+  var footer: [Footer.Item] {
+    let numbers = NodeNumberEntry.keyRange(in: roster)
+    return [(numbers, "other side"), ("space", "selected"), ("enter", "partition"), ("esc", "cancel")]
+  }
+
+  mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
+    if let digit = key.digit, let number = digits.number(appending: digit, in: roster) {
+      return enter(number)
+    }
+    if key.digit == nil { digits = NodeNumberEntry() }
+    func select(_ move: Move) -> [OverlayIntent] {
+      play.selection?.node == nil ? [] : [.highlight(MoveCommand(move: move).destination(in: play))]
+    }
+    switch key {
+    case .escape, .character("q"), .character("p"): return [.close, .show(.message("Partition canceled."))]
+    case .enter: return confirm()
+    // A comma only ends a number.
+    case .character(","): return []
+    case .character(" "): return play.selection?.node.map { switchSide(of: $0) } ?? []
+    case .up: return select(.up)
+    case .down: return select(.down)
+    case .left, .backTab: return select(.left)
+    case .right, .tab: return select(.right)
+    default: return [.show(.message(instructions))]
+    }
+  }
+
+  /// Moves an endpoint to the other side and selects it. The clients near a node move with it.
+  mutating func switchSide(of node: NodeID) -> [OverlayIntent] {
+    guard let oldSide = sides[node] else { return [] }
+    let name = roster.name(node)
+    let clients = roster.ids.filter { roster.client($0)?.near == name }
+    for id in [node] + clients { sides[id] = 1 - oldSide }
+    // Name the clients, or the learner presses their numbers too and moves them back.
+    let company = clients.isEmpty ? "" : " along with " + clients.map(roster.name).joined(separator: ", ")
+    let message = "Moved \(name) \(oldSide == 0 ? "across" : "back")\(company). Press Enter to partition."
+    return [.highlight(node), .show(.message(message))]
+  }
+
+  private mutating func enter(_ number: Int) -> [OverlayIntent] {
+    guard number <= roster.count else { return [] }
+    // The previous digit turned out to be the start of a longer number, so undo its move.
+    if let previous = digits.number, number >= 10 { _ = switchSide(of: NodeID(previous - 1)) }
+    digits.number = number
+    return switchSide(of: NodeID(number - 1))
+  }
+
+  private func confirm() -> [OverlayIntent] {
+    let groups = [1, 0].map { side in roster.ids.filter { sides[$0] == side } }
+    guard !groups.contains(where: \.isEmpty) else {
+      return [.show(.message("Each side needs at least one node. Press a number to move one across."))]
+    }
+    return [.close, .run(SubmitCommand(.fault(.partition(groups))))]
+  }
+}

@@ -1,0 +1,151 @@
+import Engine
+import Lessons
+import Sessions
+import Views
+import Wording
+
+/// Puts a lesson's page, or what has changed on it, into paragraphs for plain mode.
+struct PageNarration: Sendable {
+  private static let afterRun = "Press Enter to continue, or rewind with seek -1s or step back."
+  private static let goalReached = "Goal reached. Press Enter to continue."
+
+  let view: LessonView
+  private var stepIndex = 0
+  private var pageIndex = 0
+
+  /// Narrates a page that isn't part of a lesson, such as a review question.
+  init(_ view: LessonView) { self.view = view }
+
+  /// - Parameter next: How to get to whatever follows the lesson.
+  init(_ run: LessonRun, session: Session, next: String?) {
+    view = LessonView(run, session: session, next: next)
+    stepIndex = run.stepIndex
+    pageIndex = run.pageIndex
+  }
+
+  func isSamePage(as other: PageNarration) -> Bool {
+    stepIndex == other.stepIndex && pageIndex == other.pageIndex && view.isFinished == other.view.isFinished
+  }
+
+  // MARK: The whole page
+
+  /// Returns everything on the page. The step's title is left out if the previous page had the same one.
+  func paragraphs(after previous: PageNarration? = nil) -> [String] {
+    var output = view.followsSkip && previous != nil ? ["You skipped that, so its result is hidden."] : []
+    if view.isFinished { return output + ending }
+    if previous?.stepIndex != stepIndex || previous?.view.isFinished == true {
+      output += ["", "Step \(view.step) of \(view.stepCount): \(view.title)"]
+    }
+    for paragraph in view.prose { output += ["", paragraph] }
+    output += ReferenceCard(title: "", lines: view.recap).paragraphs.dropFirst()
+    if let instruction = view.instruction { output += ["", "Try: \(instruction)"] }
+    output += view.expected.map(prediction)
+    for quiz in view.scored { output += [""] + feedback(on: quiz) }
+    return output + [""] + task + view.hints.indices.map(hint)
+  }
+
+  /// What the learner is asked to do.
+  var task: [String] {
+    if let quiz = view.quiz { return question(quiz) }
+    if let run = view.run {
+      if view.isDone { return [runOverMessage(run.name)] }
+      return [
+        "Watch the run \(run.name), which ends at \(run.end). Type play to run to the next key event, "
+          + "step to advance one event, or press Enter to run to the end."
+      ]
+    }
+    if let replay = view.replay {
+      if view.isDone { return ["Replayed with \(replay.command). Press Enter to continue."] }
+      if !replay.isReady { return ["The run \(replay.run) hasn't been played. Type previous to go back."] }
+      return ["Type R to replay the run \(replay.run) with one setting changed: \(replay.command)."]
+    }
+    switch view.task {
+    case .act:
+      let commands = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
+      return ["Your turn: \(commands).", "Press Enter to continue."]
+    case .await: return [view.isDone ? "Done. Press Enter to continue." : "Type play to let the run advance."]
+    case .goal(_, let isStretch): return goal(isStretch: isStretch)
+    case .read, .question, .run, .contrast: return ["Press Enter to continue."]
+    }
+  }
+
+  private func runOverMessage(_ name: String) -> String { "The run \(name) is over. \(Self.afterRun)" }
+
+  private func question(_ quiz: LessonView.Quiz) -> [String] {
+    switch quiz.state {
+    case .open:
+      return ["\(quiz.isPrediction ? "Predict" : "Check"): \(quiz.prompt)"]
+        + numberedList(quiz.options.map(\.text))
+        + ["Type a number. Then press Enter, or say how sure you are, from 1 to 3."]
+    case .committed: return [quiz.prompt, prediction(quiz)]
+    case .scored: return feedback(on: quiz)
+    }
+  }
+
+  private func prediction(_ quiz: LessonView.Quiz) -> String {
+    "You said: \(quiz.pickedText) Let's find out."
+  }
+
+  /// Explains every option of a check, or only the picked and the correct options of a prediction.
+  private func feedback(on quiz: LessonView.Quiz) -> [String] {
+    var output = [quiz.verdict, quiz.prompt]
+    for (number, option) in zip(1..., quiz.options) {
+      let isPicked = quiz.picked == number
+      if quiz.isPrediction, !isPicked, !option.isRight { continue }
+      let verdict = option.isRight ? "right" : "wrong"
+      output.append("\(number). \(option.text) (\(verdict)\(isPicked ? ", your answer" : ""))")
+      if !option.reason.isEmpty { output.append("   \(option.reason)") }
+    }
+    return output
+  }
+
+  private func goal(isStretch: Bool) -> [String] {
+    if view.isDone { return [Self.goalReached] }
+    let heading = isStretch ? "Stretch goal (optional):" : "Goal:"
+    let parts = view.parts.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
+    let instructions =
+      "Type play to run to the next key event, step for one event, or seek +100ms to skip. "
+      + "Type status to see the current state\(view.hasMoreHints ? ", or hint for a hint" : "")."
+    return [heading] + parts + [instructions] + (isStretch ? ["Press Enter twice to skip it."] : [])
+  }
+
+  private func hint(at index: Int) -> String { "Hint \(index + 1): \(view.hints[index])" }
+
+  private var ending: [String] {
+    var output = ["", view.ending] + view.tally.map { "- \($0)" }
+    if let next = view.next { output.append("Next in the course: \(next)") }
+    return output + ["Press Enter to quit, or type previous to go back."]
+  }
+
+  // MARK: Changes
+
+  /// Returns what has changed since an earlier state of the same page.
+  func changes(since earlier: PageNarration) -> [String] {
+    let old = earlier.view
+    let justFinished = view.isDone && !old.isDone
+    var output: [String] = []
+    if let quiz = view.quiz, let oldQuiz = old.quiz, quiz.state != oldQuiz.state {
+      output += quiz.state == .committed ? [prediction(quiz)] : feedback(on: quiz)
+      output.append("Press Enter to continue.")
+    }
+    if case .goal = view.task {
+      for (part, oldPart) in zip(view.parts, old.parts) where part.holds != oldPart.holds {
+        output.append(part.holds ? "Done: \(part.label)." : "No longer met: \(part.label).")
+      }
+      if justFinished { output.append(Self.goalReached) }
+    }
+    if justFinished, let run = view.run {
+      output.append(runOverMessage(run.name))
+    } else if justFinished, let replay = view.replay {
+      output.append("That was the replay with \(replay.command). \(Self.afterRun)")
+    }
+    for quiz in view.scored where !old.scored.contains(quiz) { output += [""] + feedback(on: quiz) }
+    output += view.hints.indices.dropFirst(old.hints.count).map(hint)
+    if view.hints.count > old.hints.count, view.hasMoreHints { output.append("Type hint for another.") }
+    if view.offersHint, !old.offersHint { output.append("Stuck? Type hint. There's no penalty.") }
+    return output
+  }
+}
+
+/// Returns lines such as `1. first` and `2. second`, so that the learner can choose by number.
+func numberedList(_ items: [String]) -> [String] { zip(1..., items).map { "\($0). \($1)" } }

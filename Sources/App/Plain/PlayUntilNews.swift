@@ -1,0 +1,50 @@
+import Engine
+import Lessons
+import Sessions
+import Wording
+
+/// Plain mode's playback, which has no clock to follow. It plays at full speed until the lesson pauses the
+/// run, the run ends, or there's news: a part of the goal, a client's response, a new epoch or a violation.
+struct PlayUntilNewsCommand: UserCommand {
+  /// The most simulated time that passes without news before the learner gets the prompt back.
+  private static let maxSpan = Duration.seconds(5)
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    // A scripted run only stops where its lesson says so.
+    let scriptEnd = play.player.isWatchingRun ? play.lesson?.runEnd : nil
+    let end = scriptEnd ?? play.session.now + Self.maxSpan
+    let epochCount = play.world.epochCount
+    let partCount = satisfiedPartCount(in: play)
+    while play.player.isPlaying {
+      let start = play.session.now
+      let eventCount = play.world.eventCount
+      let traceCount = play.world.traceCount
+      play.advance(by: max(.zero, min(play.session.nextTime ?? end, end) - start))
+      guard play.player.isPlaying else { break }
+      let now = play.session.now
+      if scriptEnd == nil {
+        let hasNews =
+          play.world.epochCount > epochCount || satisfiedPartCount(in: play) > partCount
+          || hasNotableEvent(in: play.world, since: traceCount)
+        if hasNews {
+          return play.player.pause(with: .message("Stopped at \(minutes(now)). Type play to continue."))
+        }
+        if now >= end {
+          return play.player.pause(with: .message("Nothing else of note up to \(minutes(now))."))
+        }
+      }
+      if now == start, play.world.eventCount == eventCount { play.player.isPlaying = false }
+    }
+    return nil
+  }
+
+  private func satisfiedPartCount(in play: Play) -> Int {
+    play.lesson?.marks(in: play.session).count { $0.holds } ?? 0
+  }
+
+  private func hasNotableEvent(in world: any World, since traceIndex: Int) -> Bool {
+    (0..<world.traceCount).dropFirst(traceIndex).contains {
+      [.outcome, .violation].contains(world.traceKind($0))
+    }
+  }
+}

@@ -1,0 +1,129 @@
+import Engine
+import Lessons
+import Sessions
+import TUI
+import Views
+import Wording
+
+/// Describes the current state of a run, for the `status` and `events` commands of plain mode.
+struct StatusReport {
+  /// How many events `events` lists.
+  private static let eventLimit = 40
+
+  private let play: Play
+  private var world: any World { play.world }
+  private var roster: Roster { play.roster }
+  private var viewpoint: NodeID? { play.player.viewpoint }
+
+  init(_ play: Play) { self.play = play }
+
+  /// The time, the nodes, the network, the panels and the goal.
+  var overview: [String] {
+    let session = play.session
+    let rewind = session.now < session.end ? ", rewound from \(minutes(session.end))" : ""
+    var output = ["At \(minutes(session.now)) of the run \(session.name), seed \(world.setup.seed)\(rewind)."]
+    if let viewpoint {
+      output.append("Showing only what \(roster.name(viewpoint)) knows. Type node-view off to exit.")
+      output.append(describe(world.node(viewpoint)))
+    } else {
+      output += world.nodes.filter { !$0.isSpare }.map(describe)
+      output += network + settings + messagesInFlight + series
+    }
+    return output + play.workspace.describe(in: play.context) + goal
+  }
+
+  /// Everything about the selected node, link or message.
+  var selectionDetails: [String] {
+    var context = play.context
+    context.focus = .inspector
+    return play.workspace.describe([.inspector], in: context)
+  }
+
+  var recentEvents: [String] { Narrator.latest(Self.eventLimit, in: world, fog: viewpoint) }
+
+  /// Returns one node's recent events, with the numbers that `label` refers to them by.
+  func recentEvents(of name: String) -> [String] {
+    guard let node = roster.id(named: name) else {
+      return [unknownName("No node or client named", name, among: roster.names)]
+    }
+    if let viewpoint, viewpoint != node { return ["\(name) is hidden in this node's view."] }
+    let events = (0..<world.traceCount).lazy.map(world.traceEvent).filter { $0.isCounted && $0.node == node }
+    let recent = zip(1..., events).suffix(Self.eventLimit)
+    guard !recent.isEmpty else { return ["Nothing has happened on \(name) yet."] }
+    return recent.map { number, event in
+      "\(name) \(number), at \(clock(event.time))s: \(world.traceLine(event.index).sentence)"
+    }
+  }
+
+  private func describe(_ node: NodeView) -> String {
+    // A running client has no fields to list.
+    guard let client = roster.client(node.id), node.condition == .up else {
+      return Sentence.of(node, in: world)
+    }
+    return "\(node.name): a client near \(client.near)."
+  }
+
+  /// The partition, and the links that have changed since the start.
+  private var network: [String] {
+    var output: [String] = []
+    if !world.sides.isEmpty {
+      let sides = world.sides.map { $0.map(roster.name).joined(separator: " ") }
+      output.append("The network is partitioned: \(sides.joined(separator: " | ")).")
+    }
+    let scene = Scene(world)
+    for from in roster.ids {
+      for to in roster.ids where from != to {
+        let link = world.link(from: from, to: to)
+        guard link.isCut || !link.cutKinds.isEmpty || link.cloggedUntil != nil || link.isChanged else {
+          continue
+        }
+        let facts = InspectorPane(scene, selection: .link(Direction(from, to)), theme: Theme()).lines
+          .dropFirst()
+        output.append("\(roster.name(from))>\(roster.name(to)): \(facts.joined(separator: ", ")).")
+      }
+    }
+    return output
+  }
+
+  private var settings: [String] {
+    let values = world.parameters.map { "\($0.name) \($0.value)" }
+    return values.isEmpty ? [] : ["Settings: \(values.joined(separator: ", "))."]
+  }
+
+  private var messagesInFlight: [String] {
+    let messages = world.flights
+    guard !messages.isEmpty else { return ["No messages are in flight."] }
+    if play.workspace.actionPanel(in: play.context) == .deliveries {
+      let lines = DeliveryLine.lines(of: messages).map {
+        "\($0.text(in: roster, width: .max)), overtaken by \($0.age)"
+      }
+      return ["In flight (type a message's number to deliver it):"] + numberedList(lines)
+    }
+    let lines = messages.map { message in
+      let state = message.deliveryState(at: world.now) + (message.willBeBlocked ? ", its link is cut" : "")
+      return "- \(play.text.print(message.name)) \(state), says: \(message.payload.words)"
+    }
+    return ["In flight:"] + lines
+  }
+
+  /// The system's own series for the last second, one sentence per chart.
+  private var series: [String] {
+    let allSeries = OwnSeries.all(of: world).filter { !$0.values.isEmpty }
+    guard let second = allSeries.map(\.values.count).max() else { return [] }
+    var charts: [String] = []
+    for series in allSeries where !charts.contains(series.schema.chart) { charts.append(series.schema.chart) }
+    return charts.map { chart in
+      let values = allSeries.filter { $0.schema.chart == chart }.map { series in
+        "\(series.schema.name) \(series.values.last ?? 0)\(series.schema.unit == .milliseconds ? "ms" : "")"
+      }
+      return "\(chart) in second \(second): \(values.joined(separator: ", "))."
+    }
+  }
+
+  private var goal: [String] {
+    guard let lesson = play.lesson, lesson.goal != nil else { return [] }
+    let parts = lesson.marks(in: play.session)
+    return ["Goal, \(parts.count { $0.holds }) of \(parts.count):"]
+      + parts.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
+  }
+}

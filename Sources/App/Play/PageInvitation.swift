@@ -1,0 +1,52 @@
+import Lessons
+import Sessions
+import Views
+
+/// Tells the learner what to do on a page that was just opened.
+struct PageInvitation {
+  let lesson: LessonRun
+  let session: Session
+  /// The panel that shows the run.
+  let picture: PanelID
+  /// The instructions of the panel in which the learner acts, if it has its own.
+  let panelInstructions: String?
+
+  /// The text for the status line; nil to leave it unchanged.
+  var text: String? {
+    if lesson.followsSkip { return "You skipped that, so its result is hidden. Press Backspace to go back." }
+    let isDone = lesson.stage == .done
+    switch lesson.page.task {
+    case .read where lesson.step.isRecap:
+      return "Scroll with Enter or the arrows. `netsplit recap` prints this page."
+    case .question where isDone, .read: return "Press Enter to continue, or Backspace to go back."
+    case .question(_, let isPrediction):
+      return isPrediction ? "Make a prediction: press a number, then Enter." : "Press a number, then Enter."
+    case .run where isDone:
+      return "You've seen this run. Press Enter to continue, < to rewind, or 0 to replay."
+    case .run:
+      let name = [.diagram: "cluster", .chart: "charts", .logs: "logs"][picture] ?? "diagram"
+      return "Press Space to play, and watch the \(name)."
+    case .goal where isDone:
+      return lesson.page.allowed?.reset == nil
+        ? "Your earlier runs already meet this goal. Press Enter to continue."
+        : "You've reached this goal. Press Enter to continue, or 0 to try it again."
+    case .goal, .act: return panelInstructions ?? defaultInstructions
+    case .contrast(let contrast):
+      if session.bookmark(named: contrast.original) == nil {
+        return "You haven't played the run \(contrast.original) yet. Press Backspace to go back."
+      }
+      return isDone
+        ? "You've seen this run. Press Enter to continue, or R to replay it."
+        : "Press R to replay the run \(contrast.original) with one setting changed."
+    case .await: return nil
+    }
+  }
+
+  private var defaultInstructions: String {
+    switch picture {
+    case .spaceTime: "Your turn. Select an event with the arrows, then use the keys below."
+    case .history: "Your turn. Select an operation with up and down, then use the keys below."
+    default: "Your turn. Use the keys below to control the cluster."
+    }
+  }
+}

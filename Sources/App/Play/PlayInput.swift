@@ -1,0 +1,202 @@
+import Engine
+import Lessons
+import Sessions
+import TUI
+import Views
+
+/// Routes input to an overlay, a panel or a command, and applies the intents that come back.
+extension Play {
+  // MARK: Keys and text
+
+  mutating func update(_ key: Key) -> [Request] {
+    if let request = Request(terminalKey: key) { return [request] }
+    player.mode.lesson?.note(idle: .zero)
+    defer { if key.digit == nil { selectionState.digits = NodeNumberEntry() } }
+    if var overlay {
+      let intents = overlay.handle(key, in: self)
+      self.overlay = overlay
+      return apply(intents)
+    }
+    guard let binding = binding(for: key) else {
+      inquiry = Inquiry()
+      status = "\(key) does nothing here. Press ? for help."
+      return []
+    }
+    return activate(binding)
+  }
+
+  private func binding(for key: Key) -> Binding? {
+    // On its own, 0 restarts the step. After another digit, it's part of a node's number.
+    if key.digit == 0, selectionState.digits.number(appending: 0, in: roster) != nil {
+      return DigitCommand.binding(for: 0)
+    }
+    return CommandTable.binding(for: key, in: key == .enter && advancesLessonOnEnter ? nil : workspace.focus)
+  }
+
+  private mutating func activate(_ binding: Binding) -> [Request] {
+    if let refusal = binding.refusal(in: self) {
+      inquiry = Inquiry()
+      show(.unavailable(refusal, key: binding.keys.first))
+      return []
+    }
+    guard let command = binding.command(self) else { return [] }
+    return run(command)
+  }
+
+  /// Parses and runs a command line.
+  mutating func run(line: String) -> [Request] {
+    do {
+      return run(try CommandParser(self).parse(line))
+    } catch {
+      inquiry = Inquiry()
+      show(.invalid(error.message.capitalisedFirst))
+      return []
+    }
+  }
+
+  /// Runs a command that comes directly from the learner, as opposed to a panel or another command.
+  mutating func run(_ command: any UserCommand) -> [Request] {
+    if !command.traits.contains(.continuesInquiry) { inquiry = Inquiry() }
+    return perform(command)
+  }
+
+  /// Puts the first line of pasted text in the prompt, and queues the others to follow one by one.
+  mutating func paste(_ text: String) {
+    switch overlay {
+    case nil: show(promptHistory.paste(text, into: Prompt()))
+    case .prompt(let prompt): show(promptHistory.paste(text, into: prompt))
+    default: status = "Close this first, then paste at the prompt."
+    }
+  }
+
+  /// Opens the prompt with the next pasted line, unless an overlay is open.
+  mutating func openNextPastedLine() {
+    if overlay == nil, let prompt = promptHistory.takeNextPasted() { overlay = .prompt(prompt) }
+  }
+
+  // MARK: The mouse
+
+  /// Handles a mouse event.
+  ///
+  /// - Parameters:
+  ///   - target: The node, link or message that the cluster has drawn under the pointer.
+  ///   - loss: The lost message that's drawn there.
+  mutating func update(_ mouse: Mouse, on target: Selection?, _ loss: Loss? = nil) -> [Request] {
+    if mouse.what == .press { inquiry = Inquiry() }
+    let layout = layout
+    if let dragged = workspace.draggedPanel, layout[dragged] != nil {
+      if mouse.what == .release { workspace.draggedPanel = nil }
+      if mouse.what == .drag {
+        send(.click(Click(at: mouse.point)), to: dragged)
+        return []
+      }
+    }
+    if mouse.what == .press, let footer = layout[.footer], footer.contains(mouse.point) {
+      guard let key = Footer(self).bar(theme: Theme()).key(at: mouse.point, in: footer) else { return [] }
+      return update(key)
+    }
+    if var overlay, overlay.isDialog {
+      let intents = overlay.handle(mouse, in: self)
+      self.overlay = overlay
+      return apply(intents)
+    }
+    guard let (panel, _) = layout.inOrder.first(where: { $0.1.contains(mouse.point) }) else { return [] }
+    switch mouse.what {
+    // A comparison covers the panels.
+    case .press where !player.mode.isComparing:
+      click(Click(at: mouse.point, target: target, loss: loss), on: panel)
+    case .wheelUp: scroll(.up, over: panel)
+    case .wheelDown: scroll(.down, over: panel)
+    case .press, .drag, .release: break
+    }
+    return []
+  }
+
+  private mutating func click(_ click: Click, on panel: PanelID) {
+    guard let info = panel.info else { return }
+    let isDraggable = info.traits.contains(.draggable)
+    let gainsFocus =
+      !isDraggable && workspace.focus != panel && workspace.tabOrder(in: context).contains(panel)
+    if isDraggable { workspace.draggedPanel = panel }
+    if gainsFocus { workspace.focus = panel }
+    if send(.click(click), to: panel) == nil, gainsFocus { show(.focusChanged) }
+  }
+
+  /// Scrolls the panel under the pointer, or steps through time if that panel doesn't scroll.
+  private mutating func scroll(_ move: Move, over panel: PanelID) {
+    if send(.scroll(move.step), to: panel) != nil { return }
+    if panel.info?.traits.contains(.scrollable) == false {
+      perform(StepCommand(isForward: move == .down))
+      return
+    }
+    if workspace.tabOrder(in: context).contains(panel) { workspace.focus = panel }
+    perform(MoveCommand(move: move))
+  }
+
+  // MARK: Intents
+
+  /// Sends an event to a panel and applies its intents. Returns them, or nil if the event wasn't handled.
+  @discardableResult
+  mutating func send(_ event: PanelEvent, to panel: PanelID) -> [Intent]? {
+    let intents = workspace.send(event, to: panel, in: context)
+    for intent in intents ?? [] { apply(intent) }
+    refreshPanels()
+    return intents
+  }
+
+  mutating func apply(_ intent: Intent) {
+    switch intent {
+    case .status(let line): show(.status(line))
+    case .focus(let panel): workspace.focus = panel
+    case .closeView:
+      stage(.cluster)
+      workspace.isSpaceTimeDismissed = false
+    case .prompt(let text): overlay = .prompt(Prompt(text))
+    case .run(let command): perform(ForwardToPanelCommand(payload: command))
+    case .select(let target): perform(SelectTargetCommand(target: target))
+    case .highlight(let target): selection = target
+    case .explain(let explanation): show(inquiry.answer(with: explanation))
+    case .inquire(let index): inquiry = Inquiry(cause: .event(index), subject: index)
+    case .pause: player.isPlaying = false
+    case .step(let isForward): perform(StepCommand(isForward: isForward))
+    case .seek(let time): perform(SeekCommand(target: .time(time - .zero)))
+    case .jump(let index): perform(JumpCommand(destination: .event(index)))
+    case .switchBranch(let isNext): perform(SwitchBranchCommand(isNext: isNext))
+    case .compare(let left, let right): perform(CompareCommand.runs(left, right))
+    case .set(let parameter, let value, let confirmation):
+      perform(SubmitCommand(.set(parameter: parameter, to: value)))
+      if world.global(parameter) == value { status = confirmation }
+    case .deliver(let messages): perform(DeliverCommand(messages: messages))
+    case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
+    case .note(let claim): player.note(claim)
+    case .pick(let option): player.mode.lesson?.pick(option)
+    case .rate(let confidence): player.mode.lesson?.rate(confidence)
+    }
+  }
+
+  mutating func apply(_ intents: [OverlayIntent]) -> [Request] {
+    var requests: [Request] = []
+    for intent in intents {
+      switch intent {
+      case .close: closeOverlay()
+      case .show(let outcome): show(outcome)
+      case .highlight(let node): selection = .node(node)
+      case .run(let command): requests += run(command)
+      case .activate(let binding): requests += activate(binding)
+      case .addToHistory(let line): promptHistory.add(line)
+      case .discardPastedLines: promptHistory.discardPastedLines()
+      }
+    }
+    return requests
+  }
+
+  mutating func closeOverlay() {
+    let wasWorking = isWorking
+    if let stage = overlay?.partitionEditor?.coveredStage {
+      workspace.stage = stage
+      workspace.focus = context.home
+    }
+    overlay = nil
+    if wasWorking { refresh() }
+  }
+}

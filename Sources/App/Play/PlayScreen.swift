@@ -1,0 +1,70 @@
+import Engine
+import Lessons
+import Sessions
+import TUI
+import Views
+
+/// Draws a run: its panels or a comparison, the three bars, and any overlay.
+struct PlayScreen {
+  private let play: Play
+  private let context: ViewContext
+  private let frame: PanelFrame
+  private var theme: Theme { frame.theme }
+
+  init(_ play: Play, theme: Theme, cache: DiagramCache = DiagramCache()) {
+    cache.begin(play.player.session.generation)
+    self.play = play
+    context = play.context
+    frame = PanelFrame(scene: context.scene, theme: theme, cache: cache)
+  }
+
+  func draw(on canvas: inout Canvas) {
+    let layout = play.workspace.layout(for: canvas.size, in: context)
+    if let complaint = layout.complaint {
+      canvas.write(complaint, at: Point(0, 0))
+      return
+    }
+    let comparison = play.player.mode.comparison
+    if let comparison, let title = layout[.title], let status = layout[.status] {
+      let rect = Rect(x: 0, y: title.maxY, width: canvas.size.width, height: status.y - title.maxY)
+      comparison.pane(lesson: play.lesson, theme: theme).draw(on: &canvas, in: rect)
+    }
+    for (panel, rect) in layout.inOrder where comparison == nil || PanelID.bars.contains(panel) {
+      draw(panel, on: &canvas, in: rect)
+    }
+    if let overlay = play.overlay, let status = layout[.status] {
+      overlay.draw(on: &canvas, above: status.maxY, in: play, theme: theme)
+    }
+  }
+
+  /// Redraws only the cluster, and the space-time diagram if it's beside it, on top of an earlier frame.
+  func redrawDiagrams(on canvas: inout Canvas) {
+    let layout = play.workspace.layout(for: canvas.size, in: context)
+    guard layout[.diagram] != nil else { return }
+    for panel in [PanelID.diagram, .spaceTime] {
+      if let rect = layout[panel] { draw(panel, on: &canvas, in: rect) }
+    }
+  }
+
+  func draw(_ panel: PanelID, on canvas: inout Canvas, in rect: Rect) {
+    switch panel {
+    case .title:
+      let title = RunTitle(player: play.player, scene: frame.scene)
+      title.bar(now: context.now, theme: theme).draw(on: &canvas, in: rect)
+    case .status: StatusBar(statusLine, theme: theme).draw(on: &canvas, in: rect)
+    case .footer: Footer(play).bar(theme: theme).draw(on: &canvas, in: rect)
+    default: play.workspace.draw(panel, on: &canvas, in: rect, context, frame)
+    }
+  }
+
+  private var statusLine: StatusLine {
+    if let text = play.overlay?.statusText { return StatusLine(text: text) }
+    // The lesson panel already shows an alert during a scripted run.
+    if case .alert = play.lastOutcome, !play.workspace.isZoomed, play.player.isWatchingRun,
+      play.lesson?.pause(in: play.session) != nil
+    {
+      return StatusLine(text: "Paused. Press Space to continue.")
+    }
+    return play.statusLine
+  }
+}

@@ -1,0 +1,422 @@
+import Engine
+import Lessons
+import Sessions
+import Views
+import Wording
+
+/// Plays and edits a run within the limits of its mode. It knows nothing about the screen.
+///
+/// Methods that return an optional outcome return nil if there's nothing to report.
+struct Player: Sendable {
+  /// The most events that one frame or one command simulates before it lets the screen catch up.
+  static let maxEventsPerUpdate = 40_000
+  /// How many times faster a quiet stretch plays.
+  private static let fastForwardFactor = 6
+  /// How far ahead a step looks for a node's next event. A node that's down may never have one.
+  private static let stepHorizon = Duration.seconds(10)
+
+  var session: Session
+  var mode: Mode
+  var isPlaying = false
+  var speed: Speed
+  /// The node whose knowledge limits what's shown; nil to show everything.
+  var viewpoint: NodeID? {
+    didSet { if viewpoint != oldValue { session.note(fog: viewpoint) } }
+  }
+  /// The last client request on this page, which the request picker preselects.
+  private(set) var lastRequest: Command?
+  /// What a restart replaced, so that undo can bring it back.
+  private var beforeRestart: (run: Run, lesson: LessonRun?)?
+  /// Real time that was too short to amount to a microsecond of simulated time.
+  private var unplayedTime = Duration.zero
+
+  init(_ session: Session, mode: Mode) {
+    self.session = session
+    self.mode = mode
+    speed = .comfortable(for: session.world, until: nil)
+  }
+
+  var lesson: LessonRun? { mode.lesson }
+  private var world: any World { session.world }
+
+  /// Returns why the mode rules out a command, or nil if it doesn't.
+  ///
+  /// - Parameter worldVerb: The name of the simulation command that it would submit, such as `crash`.
+  func refusal(traits: CommandTraits, worldVerb: String?) -> Refusal? {
+    if mode.isComparing, !traits.contains(.worksWhileComparing) { return .comparing }
+    if mode.isReplay, worldVerb != nil || traits.contains(.changesRun) { return .readOnly }
+    if let viewpoint, traits.contains(.hiddenInNodeView) {
+      return .hidden(from: world.roster.name(viewpoint))
+    }
+    guard let worldVerb, let lesson, let explanation = lesson.refusal(of: worldVerb) else { return nil }
+    return lesson.awaitsPrediction
+      ? .awaitingPrediction(explanation)
+      : .notInThisStep(explanation, allowed: lesson.page.allowed?.commands ?? [])
+  }
+
+  // MARK: Playing
+
+  mutating func play() -> CommandOutcome {
+    isPlaying = true
+    return .message("Playing at x\(speed.text). Press Space to pause, or + and - to change the speed.")
+  }
+
+  /// Pauses, and passes `reason` through so that callers can return it.
+  mutating func pause(with reason: CommandOutcome?) -> CommandOutcome? {
+    isPlaying = false
+    return reason
+  }
+
+  /// Converts elapsed real time to the simulated time to play; nil while that's under a microsecond.
+  mutating func simulatedTime(for elapsed: Duration) -> Duration? {
+    unplayedTime += elapsed
+    let span = speed.simulatedTime(in: unplayedTime)
+    guard span >= .microseconds(1) else { return nil }
+    unplayedTime = .zero
+    guard let end = quietStretchEnd else { return span }
+    return min(span * Self.fastForwardFactor, end - session.now)
+  }
+
+  /// The time of the next event, if nothing is in flight and waiting for it would take over a second of real
+  /// time. While a client is waiting, the threshold is five seconds, so that the learner feels the wait.
+  var quietStretchEnd: Instant? {
+    guard !mode.isComparing, let next = session.nextTime,
+      next - session.now > speed.simulatedTime(in: .seconds(1)), !world.hasFlights
+    else { return nil }
+    if next - session.now > speed.simulatedTime(in: .seconds(5)) { return next }
+    // This check comes last because it scans the whole history, and it runs every frame.
+    return world.history.contains { $0.status == .pending } ? nil : next
+  }
+
+  /// Plays a span of simulated time, pausing early at an alert or at the end of the run.
+  mutating func advance(by span: Duration, maxEvents: Int = .max) -> CommandOutcome? {
+    if mode.isComparing {
+      guard let reason = mode.comparison?.advance(by: span) else { return nil }
+      return pause(with: reason)
+    }
+    var span = span
+    if let end = lesson?.playEnd { span = min(span, max(.zero, end - session.now)) }
+    if mode.isReplay { span = min(span, session.end - session.now) }
+    // Discard any stale alert that fired during a seek.
+    _ = takeAlert()
+    if let lesson, lesson.isTooLong(session) { return pause(with: .message(lesson.tooLong)) }
+    var outcome: CommandOutcome?
+    if session.advance(to: session.now + span, mostEvents: maxEvents) == .paused {
+      outcome = pause(with: takeAlert())
+    }
+    let wasOpen = lesson?.stage == .open
+    outcome = updateLesson() ?? outcome
+    if wasOpen, let lesson, lesson.stage == .done {
+      let runOver = CommandOutcome.reminder("The run is over. Press Enter to continue, or < to rewind.")
+      return pause(with: lesson.runEnd == nil ? outcome : runOver)
+    }
+    guard isPlaying, let reason = reasonToStop else { return outcome }
+    return pause(with: reason)
+  }
+
+  private var reasonToStop: CommandOutcome? {
+    if isAtPlayEnd { return endOfRun }
+    if mode.isReplay { return session.now >= session.end ? .message("End of the recording.") : nil }
+    guard session.isAtEdge, session.nextTime == nil, lesson?.runEnd == nil || lesson?.stage == .done else {
+      return nil
+    }
+    return world.flights.contains(where: \.isReady)
+      ? .stalled("Messages are waiting. Press m to select one, then Enter to deliver it.")
+      : .stalled("Nothing else is scheduled. Make a move, or press > to skip ahead 1 s.")
+  }
+
+  /// Returns a speed that suits the run. A Gantt chart shows tasks, not messages, so it's never slowed down.
+  func comfortableSpeed(until end: Instant?) -> Speed {
+    let speed = Speed.comfortable(for: world, until: end)
+    let showsGantt = lesson?.layout.panels.contains { PanelID(named: $0) == .gantt } == true
+    return showsGantt && speed.simulatedTime(in: .seconds(1)) < .seconds(1) ? .realTime : speed
+  }
+
+  // MARK: Stepping and seeking
+
+  /// Advances to the next event or command.
+  mutating func step() -> CommandOutcome {
+    isPlaying = false
+    if isAtPlayEnd { return endOfRun }
+    if let viewpoint { return step(toEventKnownTo: viewpoint) }
+    let traceCount = world.traceCount
+    let queueLengths = world.nodes.map(\.waiting)
+    if let end = lesson?.playEnd, session.nextTime.map({ $0 > end }) ?? true {
+      session.seek(to: end)
+      if session.now < end { session.advance(by: end - session.now) }
+    } else if mode.isReplay {
+      guard session.now < session.end, session.step() else { return .message("End of the recording.") }
+    } else if !session.step() {
+      return .stalled("Nothing else is scheduled.")
+    }
+    // An event that was only queued at a busy node leaves no trace record.
+    guard world.traceCount == traceCount,
+      let (node, _) = zip(world.nodes, queueLengths).first(where: { $0.waiting > $1 })
+    else { return .lastEvent }
+    return .message("\(node.name) is still busy, so a message or timer is waiting in its queue.")
+  }
+
+  /// Advances to the node's next event, since stopping at any other would reveal that it happened.
+  private mutating func step(toEventKnownTo node: NodeID) -> CommandOutcome {
+    let horizon = session.now + Self.stepHorizon
+    let limit = min(horizon, (mode.isReplay ? session.end : lesson?.playEnd) ?? horizon)
+    var lookahead = session
+    for _ in 0..<Self.maxEventsPerUpdate {
+      let firstIndex = lookahead.world.traceCount
+      guard let next = lookahead.nextTime, next <= limit, lookahead.step() else { break }
+      let newEvents = (firstIndex..<lookahead.world.traceCount).map(lookahead.world.traceEvent)
+      if newEvents.contains(where: { $0.isKnown(to: node) }) {
+        session = lookahead
+        return .lastEvent
+      }
+    }
+    return .message(
+      "\(world.roster.name(node)) has no event coming up soon. Press > to skip ahead one second.")
+  }
+
+  /// Rewinds to the previous event, or in a node's view, to that node's previous event.
+  mutating func stepBack() -> CommandOutcome {
+    isPlaying = false
+    let atStart = CommandOutcome.message("You're at the start of the run.")
+    guard let viewpoint else { return session.stepBack() ? .lastEvent : atStart }
+    let now = session.now
+    session.seek(to: world.recentEvent { $0.time < now && $0.isKnown(to: viewpoint) }?.time ?? .zero)
+    return now == .zero ? atStart : .lastEvent
+  }
+
+  /// Moves the playhead, simulating past the latest moment if necessary. A slow seek becomes a long task.
+  mutating func seek(to time: Instant) -> CommandOutcome? {
+    guard time > session.end, !mode.isReplay else {
+      session.seek(to: time)
+      return .arrival
+    }
+    if isAtPlayEnd { return pause(with: endOfRun) }
+    let start = session.now
+    let end = min(lesson?.playEnd ?? time, time)
+    guard end > start else { return .arrival }
+    switch session.advance(to: end, mostEvents: Self.maxEventsPerUpdate) {
+    case .reached: return .arrival
+    case .paused: return takeAlert() ?? .arrival
+    case .underWay: return .present(.task(LongSeek(start: start, end: end)), message: "Seeking.")
+    }
+  }
+
+  // MARK: Editing the run
+
+  /// Applies a command to the simulation and records it.
+  mutating func submit(_ command: Command) -> CommandOutcome {
+    let scenario = session.scenario
+    if lesson?.hasOwnRun ?? true,
+      let roster = scenario.system.schema.resized(scenario.roster, by: command), roster != scenario.roster
+    {
+      return restart(with: command, nodeCount: roster.nodes.count)
+    }
+    let prefix = session.isAtEdge ? "" : "New branch (z to undo). "
+    do {
+      try session.submit(command)
+    } catch {
+      let message = error.sentence(in: world.roster)
+      let firstWord = String(message.prefix { $0.isLetter || $0.isNumber || $0 == "_" })
+      // A node's name keeps its case, even at the start of a sentence.
+      return .invalid((world.roster.names.contains(firstWord) ? message : message.capitalisedFirst) + ".")
+    }
+    if case .call = command { lastRequest = command }
+    let description = prefix + Sentence.of(command, in: world)
+    return updateLesson(noting: command.name) ?? .message(description)
+  }
+
+  /// Delivers messages in order and lets their receivers respond. One undo reverts all of them.
+  mutating func deliver(_ messages: [MessageName]) -> CommandOutcome {
+    var goalReached: CommandOutcome?
+    for message in messages {
+      let outcome = submit(.fault(.deliver(message)))
+      if case .invalid = outcome { return outcome }
+      if case .goalReached = outcome { goalReached = outcome }
+    }
+    isPlaying = false
+    let alert = session.advance(by: .zero) ? nil : takeAlert()
+    return updateLesson() ?? goalReached ?? alert ?? .lastEvent
+  }
+
+  var canUndo: Bool { session.branches.canUndo || beforeRestart != nil }
+
+  /// Undoes the last command, or else the last restart.
+  mutating func undo() -> CommandOutcome {
+    if let undone = session.branches.commands.last, session.undo() {
+      while session.branches.commands.last?.isDelivered(with: undone) == true, session.undo() {}
+      return .message("Undone. You're back at the moment before that action.")
+    }
+    guard let (run, earlierLesson) = beforeRestart else { return .message("Nothing to undo.") }
+    beforeRestart = nil
+    session.open(run)
+    if let earlierLesson { mode.lesson?.takeBackRestart(from: earlierLesson, in: &session) }
+    return .message("Restored the run from before the restart.")
+  }
+
+  mutating func redo() -> CommandOutcome {
+    guard session.redo() else { return .message("Nothing to redo.") }
+    if let redone = session.branches.commands.last, redone.isDelivery {
+      while session.branches.nextRedone?.isDelivered(with: redone) == true, session.redo() {}
+      // Let the receivers respond again.
+      session.advance(by: .zero)
+    }
+    return .message("Redone.")
+  }
+
+  /// Restarts the lesson's current step, or in free play the whole run, with the same seed.
+  mutating func restart() -> CommandOutcome {
+    saveForUndo()
+    guard lesson != nil else {
+      session.begin(session.scenario, name: session.name)
+      return .message("Restarted with the same seed. Press z to undo.")
+    }
+    mode.lesson?.restart(in: &session)
+    return .message("Restarted this step with the same seed. Press z to undo.")
+  }
+
+  /// Starts a new run for a setting that changes the number of nodes, which is fixed during a run.
+  private mutating func restart(with setting: Command, nodeCount: Int) -> CommandOutcome {
+    saveForUndo()
+    isPlaying = false
+    if lesson == nil {
+      session.begin(session.scenario.beginning(with: setting), name: session.name)
+    } else {
+      mode.lesson?.begin(with: setting, in: &session)
+    }
+    return updateLesson(noting: setting.name)
+      ?? .message("Started a new run with \(nodeCount) nodes. Press z to undo.")
+  }
+
+  /// Replaces the run in a way that can be undone.
+  mutating func open(_ run: Run) {
+    saveForUndo()
+    session.open(run)
+  }
+
+  private mutating func saveForUndo() { beforeRestart = (session.run, lesson) }
+
+  /// The names of the bookmarked runs, followed by the current run's.
+  var runNames: [String] { session.bookmarks.map(\.name).filter { $0 != session.name } + [session.name] }
+
+  /// Returns a bookmarked run, or the current run up to the playhead.
+  func run(named name: String) -> Run? {
+    name == session.name ? session.run.kept(as: name) : session.bookmark(named: name)
+  }
+
+  // MARK: The lesson
+
+  /// Re-evaluates the lesson's task after the run has changed. Returns an outcome if that reached its goal.
+  ///
+  /// - Parameter verb: The name of the command that caused the change, for `did(...)` conditions.
+  mutating func updateLesson(noting verb: String? = nil) -> CommandOutcome? {
+    guard var lesson else { return nil }
+    let wasOpen = lesson.stage == .open
+    if let verb { lesson.note(verb: verb, in: &session) } else { lesson.refresh(&session) }
+    mode.lesson = lesson
+    guard wasOpen, lesson.stage == .done, lesson.goal != nil else { return nil }
+    return .goalReached(byClaim: verb.map(Claim.verbs.contains) == true)
+  }
+
+  /// Returns the alert that paused the run, and clears it.
+  mutating func takeAlert() -> CommandOutcome? {
+    mode.lesson?.takeAlert(in: &session).map(CommandOutcome.alert)
+  }
+
+  /// Checks the learner's claim about the run, and records it.
+  mutating func note(_ claim: Claim) {
+    if let judged = claim.judged(in: world) { mode.lesson?.note(judged) }
+    session.note(claim)
+  }
+
+  /// Lets `change` move through the lesson, which may replace the run. Returns nil outside a lesson.
+  @discardableResult
+  mutating func changeLesson<Result>(_ change: (inout LessonRun, inout Session) -> Result?) -> Result? {
+    guard var lesson else { return nil }
+    defer { mode.lesson = lesson }
+    return change(&lesson, &session)
+  }
+
+  /// Sets up playback for a page that was just opened.
+  mutating func startPage(of lesson: LessonRun) {
+    beforeRestart = nil
+    lastRequest = nil
+    viewpoint = nil
+    isPlaying = lesson.page.allowed?.startsPlaying == true && lesson.stage == .open && !lesson.isFinished
+    if isPlaying {
+      // A cluster that's already running should look alive, even if single messages are hard to follow.
+      speed = Speed.realTime.slower
+    } else if isWatchingRun || session.now == .zero {
+      speed = comfortableSpeed(until: lesson.runEnd ?? lesson.longestEnd)
+    }
+  }
+
+  /// Whether the page has a scripted run that hasn't been watched to its end.
+  var isWatchingRun: Bool {
+    guard let lesson else { return false }
+    return lesson.stage == .open && lesson.runEnd != nil
+  }
+
+  /// Whether the page has a scripted run that hasn't started.
+  var isBeforeRun: Bool { session.now == .zero && !isPlaying && !mode.isComparing && isWatchingRun }
+
+  /// Whether Enter starts the page's run or replay, so that one press too many doesn't skip it.
+  var startsRunOnEnter: Bool {
+    guard let lesson, lesson.awaitsReplay, case .contrast(let contrast) = lesson.page.task else {
+      return isBeforeRun
+    }
+    return session.bookmark(named: contrast.original) != nil
+  }
+
+  /// Whether the page's run has reached its end and can't be played any further.
+  var isAtPlayEnd: Bool {
+    guard !mode.isComparing, let end = lesson?.playEnd else { return false }
+    return session.now >= end && !isWatchingRun
+  }
+
+  /// Whether there has been no run yet, and the next page doesn't start one.
+  var hasNothingToPlay: Bool { isAtPlayEnd && lesson?.playEnd == .zero && lesson?.leadsToRun == false }
+
+  /// The response to an attempt to play past the end of the page's run.
+  var endOfRun: CommandOutcome {
+    guard let lesson, lesson.playEnd == .zero else {
+      return .message("This run ends here. Press Enter to continue, or < to rewind.")
+    }
+    let advice = lesson.isQuestionOpen ? "Make your prediction first." : "Press Enter to continue."
+    return .message("Nothing to play yet. \(advice)")
+  }
+
+  // MARK: Recording
+
+  /// Whether anything has happened that's worth recording.
+  var hasActivity: Bool {
+    session.end > .zero || !session.branches.commands.isEmpty || lesson?.stepIndex ?? 0 > 0
+  }
+
+  /// Adds a line to the recording that says how far the run has been played.
+  mutating func recordPosition() {
+    if !mode.isReplay { session.noteReached() }
+  }
+
+  /// Returns a recording of the whole run. It includes the other things that goals depend on: the learner's
+  /// claims, and whether they looked at a node's view.
+  func fullRecording() -> [String] {
+    var session = session
+    for judged in lesson?.evidence.claims ?? [] { session.note(judged.claim) }
+    if let viewpoint {
+      session.note(fog: viewpoint)
+    } else if lesson?.evidence.verbs.contains("node_view") == true, let node = world.roster.ids.first {
+      session.note(fog: node)
+      session.note(fog: nil)
+    }
+    return RecordingText.lines(of: session, in: lesson?.place) + session.takeLines()
+  }
+}
+
+extension Timed<Command> {
+  fileprivate var isDelivery: Bool { if case .fault(.deliver) = content { true } else { false } }
+
+  /// Returns whether both commands are part of one manual delivery.
+  fileprivate func isDelivered(with other: Self) -> Bool {
+    isDelivery && other.isDelivery && position == other.position
+  }
+}

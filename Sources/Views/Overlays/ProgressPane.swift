@@ -1,0 +1,35 @@
+import TUI
+
+/// The progress dialog for slow work: a bar, a line of detail, and the key that stops it.
+package struct ProgressPane: Pane {
+  package var title: String
+  /// The completed fraction, from 0 to 1; nil if it's unknown.
+  package var fraction: Double?
+  package var detail: String
+  package var theme: Theme
+
+  package init(_ title: String, fraction: Double?, detail: String, theme: Theme) {
+    self.title = title
+    self.fraction = fraction.map { min(1, max(0, $0)) }
+    self.detail = detail
+    self.theme = theme
+  }
+
+  package func draw(on canvas: inout Canvas, in rect: Rect) {
+    canvas.clipped(to: rect) { canvas in
+      let box = rect.centred(Size(60, 6))
+      let frame = theme.dialog(title, right: fraction.map { "\(Int($0 * 100)) %" } ?? "", note: "Esc stops")
+      let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
+      let content = Rect(x: inside.x + 2, y: inside.y, width: inside.width - 4, height: inside.height)
+      canvas.clipped(to: content) { canvas in
+        let y = content.y + (content.height >= 4 ? 1 : 0)
+        if let fraction {
+          canvas.write(
+            bar(fraction, width: content.width), at: Point(content.x, y), style: theme.style(.good))
+        }
+        canvas.write([Span(detail)], at: Point(content.x, y + 1), width: content.width)
+      }
+      theme.settle(&canvas, in: box)
+    }
+  }
+}
