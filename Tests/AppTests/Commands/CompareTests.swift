@@ -131,12 +131,11 @@ import Testing
 
   /// Code that animates by a message's progress has to go through `Motion`, or it would ignore the setting.
   @Test func `only Motion animates messages`() throws {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
     var readers: Set<String> = []
     for folder in ["Sources/App", "Sources/Views", "Sources/Curses", "Sources/TUI"] {
       let files = try #require(
-        FileManager.default.enumerator(at: root.appending(path: folder), includingPropertiesForKeys: nil))
+        FileManager.default.enumerator(
+          at: projectRoot.appending(path: folder), includingPropertiesForKeys: nil))
       for case let file as URL in files where file.pathExtension == "swift" {
         // Passing the progress straight to `Motion` is fine.
         let text = try String(contentsOf: file, encoding: .utf8)

@@ -10,20 +10,19 @@ import Wording
 
 /// Fixtures for the text panes: pages of real lessons, a menu with every kind of row, overlays and bars.
 enum TextScenes {
-  private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent()
-
   /// The path of every lesson, relative to `lessons` and without `.lesson.md`. New lessons are picked up
   /// automatically.
   static var lessonPaths: [String] {
     get throws {
-      let files = try FileManager.default.subpathsOfDirectory(atPath: root.appending(path: "lessons").path())
+      let files = try FileManager.default.subpathsOfDirectory(
+        atPath: projectRoot.appending(path: "lessons").path())
       return files.filter { $0.hasSuffix(".lesson.md") }.map { $0.replacing(".lesson.md", with: "") }.sorted()
     }
   }
 
   static func lesson(_ path: String) throws -> Lesson {
-    let text = try String(contentsOf: root.appending(path: "lessons/\(path).lesson.md"), encoding: .utf8)
+    let text = try String(
+      contentsOf: projectRoot.appending(path: "lessons/\(path).lesson.md"), encoding: .utf8)
     let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     guard let lesson else { throw problems[0] }
     return lesson

@@ -24,8 +24,7 @@ import Testing
     private static let course = shelf(.netsplit)
 
     private static func shelf(_ systems: Catalog) -> LessonShelf {
-      let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        .deletingLastPathComponent().path
+      let root = projectRoot.path
       return LessonShelf(
         LessonPlaces(folder: root + "/lessons", environment: [:], workingFolder: root), systems: systems,
         panels: PanelInfo.lessonNames)

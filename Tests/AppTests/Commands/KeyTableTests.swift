@@ -105,9 +105,7 @@ import Testing
   }
 
   @Test func `every key in the README is in the table`() throws {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
-    let text = try String(contentsOf: root.appending(path: "README.md"), encoding: .utf8)
+    let text = try String(contentsOf: projectRoot.appending(path: "README.md"), encoding: .utf8)
     let rows = text.split(separator: "\n").drop { !$0.hasPrefix("| keys ") }.dropFirst(2)
       .prefix { $0.hasPrefix("|") }
     let keyNames = rows.flatMap { row -> [String] in
@@ -156,10 +154,9 @@ import Testing
   }
 
   @Test func `every key that a lesson mentions is in the table`() throws {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
     let lessons = try #require(
-      FileManager.default.enumerator(at: root.appending(path: "lessons"), includingPropertiesForKeys: nil))
+      FileManager.default.enumerator(
+        at: projectRoot.appending(path: "lessons"), includingPropertiesForKeys: nil))
     let mention = #/(?:[Pp]ress `?|<kbd>)([!-_a-~]|[Ee]nter|[Tt]ab|[Ee]sc|[Ss]pace)(?!\w)/#
     var keyNames: [String] = []
     for case let file as URL in lessons where file.pathExtension == "md" {

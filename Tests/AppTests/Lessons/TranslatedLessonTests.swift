@@ -11,8 +11,7 @@ import Testing
 /// Translated lessons and the language setting.
 @Suite struct TranslatedLessonTests {
   private static func german() throws -> Lesson {
-    let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent().appending(path: "lessons/05-consensus").path
+    let folder = projectRoot.appending(path: "lessons/05-consensus").path
     let (lesson, _) = try LessonFile.read(
       "\(folder)/25-split-brain.lesson.md", translation: "\(folder)/25-split-brain.de.md", systems: .netsplit,
       panels: PanelInfo.lessonNames)
